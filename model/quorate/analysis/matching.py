@@ -302,7 +302,7 @@ class Claims:
             property_ = (
                 property_data(asked) if isinstance(today, StoredSystem) else claim_data(asked)
             )
-        except (ValueError, TypeError) as error:
+        except (ValueError, TypeError, KeyError, InputError) as error:
             return RuleComparison((*objections, f"the property can no longer be built: {error}"))
         differences = "" if stored.text == today.text else "the system"
         outdated = []
@@ -372,6 +372,8 @@ class Claims:
         if scenario not in self._built:
             self._built.clear()
             model = scenario.model()
+            if isinstance(scenario, SpecScenario) and isinstance(model, PythonModel):
+                model = scenario.slice_model or model
             stored = model.stored if isinstance(model, AnySizeModel) else StoredSystem(model.system)
             self._built[scenario] = (model, stored)
         return self._built[scenario]

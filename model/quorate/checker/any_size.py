@@ -13,7 +13,12 @@ from quorate.checker.inferred import LemmaFinder, Safety
 from quorate.engines.inference.search import ENGINE as INFERENCE
 from quorate.errors import EvidenceError
 from quorate.evidence.cores import SuggestedCores
-from quorate.evidence.first_order import AnySizeChecker, AnySizeProof, invariant_goals
+from quorate.evidence.first_order import (
+    AnySizeChecker,
+    AnySizeProof,
+    UndecidedObligation,
+    invariant_goals,
+)
 from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.spec.compiler import CompiledSpec
 from quorate.system import Unknown
@@ -91,11 +96,15 @@ class AnySizeProver:
             return Unknown(
                 f"this property cannot be expressed for an arbitrary size: {error}", INDUCTION
             )
-        first = next(iter(errors.values()))
-        return Unknown(
-            f"no inductive invariant was found for any size; as written, {first}",
-            INDUCTION,
+        first, *others = errors.values()
+        is_general = len(self.model.fixed) < len(self.model.first_order.sorts)
+        reason = (
+            f"no inductive invariant was found{' for any size' * is_general}; as written, {first}"
         )
+        undecided = [error for error in others if isinstance(error, UndecidedObligation)]
+        if undecided and not isinstance(first, UndecidedObligation):
+            reason += f"; with further lemmas, {undecided[0]}"
+        return Unknown(reason, INDUCTION)
 
     def confirm(
         self, claim: Safety, invariant: Sequence[Invariant], cores: Sequence[Unsatisfiable]

@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import TypeVar, assert_never
 
@@ -119,6 +119,15 @@ def decide_batch(
     def decide_other(query: Query) -> Result:
         return next(decide_batch([query], seconds, certify=False, built=built))
 
+    prover_of = cache(
+        partial(AnySizeProver, remaining_seconds=clock.remaining, suggested=discharged.cores)
+    )
+
+    def prove_in(query: Query, slice_model: AnySizeModel, limit: float) -> Result:
+        clock.seconds = limit
+        hint = Hint(hints, query) if hints else None
+        return _for_any_size(prover_of(slice_model), query, clock, hint, certify=certify)
+
     bounds = sizes = None
     if isinstance(model, AnySizeSpecModel):
         sizes = SizeSearch(model, queries, seconds, built)
@@ -131,7 +140,7 @@ def decide_batch(
             result = sizes.decide(query, prove) if sizes else prove()
         elif checker is None:
             assert explicit is not None
-            result = explicit.decide(query, None)
+            result = explicit.decide_ungrounded(query, partial(prove_in, query))
         else:
             symbolic = partial(
                 _symbolic,

@@ -25,6 +25,10 @@ LARGEST_START = 5
 """An initial state is looked for with at most this many members of each sort."""
 
 
+class UndecidedObligation(EvidenceError):
+    """The solver could neither prove nor refute an obligation."""
+
+
 @dataclass(frozen=True)
 class Goal:
     """An obligation: the formulas have no model. The first denies what is to be shown."""
@@ -203,7 +207,7 @@ def _settled(solver: Solver, goal: Goal, seconds: float) -> Unsatisfiable:
         sizes = ", ".join(f"{size} of {name}" for name, size in answer.sizes.items())
         raise EvidenceError(f"the obligation {goal.name!r} fails{sizes and ' with '}{sizes}")
     if isinstance(answer, Undecided):
-        raise EvidenceError(f"the obligation {goal.name!r} was not decided: {answer.reason}")
+        raise UndecidedObligation(f"the obligation {goal.name!r} was not decided: {answer.reason}")
     return answer
 
 

@@ -158,7 +158,8 @@ def _domain_data(domain: Domain) -> Any:
 
 
 def _symbol_data(symbol: Symbol) -> list[Any]:
-    return [symbol.name, *map(_domain_data, (*symbol.arguments, symbol.result))]
+    name = {"sparse": symbol.name} if symbol.is_sparse else symbol.name
+    return [name, *map(_domain_data, (*symbol.arguments, symbol.result))]
 
 
 def _term_data(root: Term) -> list[Any]:
@@ -205,14 +206,17 @@ class _Reader:
 
     def symbol(self, data: Sequence[Any]) -> Symbol:
         *arguments, result = map(self.domain, data[1:])
-        return Symbol(_exactly(str, data[0]), tuple(arguments), result)
+        is_sparse = isinstance(data[0], dict)
+        name = _exactly(str, data[0]["sparse"] if is_sparse else data[0])
+        return Symbol(name, tuple(arguments), result, is_sparse)
 
     def invariant(self, data: Mapping[str, Any]) -> Invariant:
         return Invariant(_exactly(str, data["name"]), self.term(data["formula"], _BOOL))
 
     def law(self, data: Sequence[Any]) -> Law:
         rule, [[op, name, sort]], summand = data
-        _require(op == Op.VARIABLE.value and isinstance(sort, str), "a law is about no sort")
+        is_counted = isinstance(sort, str) or self.domain(sort) == _INT
+        _require(op == Op.VARIABLE.value and is_counted, "a law is about no sort")
         return Law(Rule(rule), self._leaf(Op.VARIABLE, name, sort), self.term(summand, _INT))
 
     def term(self, data: Sequence[Any], domain: Domain) -> Term:

@@ -48,7 +48,7 @@ class SortType:
 
 @dataclass(frozen=True)
 class RecordType:
-    """A frozen dataclass or a named tuple."""
+    """A frozen dataclass or a named tuple. The compiler also uses it for a mutable dataclass."""
 
     record: type
     fields: tuple[tuple[str, "Type"], ...]
@@ -80,7 +80,7 @@ class DictType:
 
 @dataclass(frozen=True)
 class ListType:
-    """The type of a list or deque (`cls`). Without a `longest` length it is not compiled."""
+    """The type of a list or deque (`cls`). The compiler also uses it for `tuple[X, ...]`."""
 
     cls: type
     item: "Type"
@@ -358,7 +358,7 @@ def has_type(value: Any, type_: Type, members: Members) -> bool:
             )
         case ListType(kind, item, longest):
             return (
-                isinstance(value, list | deque)
+                isinstance(value, list | deque | tuple)
                 and isinstance(value, kind)
                 and (longest is None or len(value) <= longest)
                 and _all_have_type(value, item, members)

@@ -8,6 +8,7 @@ import math
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 
 from quorate.checker.accept import by_exhaustion, for_any_size
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
@@ -53,6 +54,9 @@ SHARE = 1 / 2
 CHECKING, WARNING, SHORTENING = 500, 5000, 20_000
 """The calls of a search that checks a proof, that looks for a deadlock to warn of, and
 that looks for a shorter run."""
+_BEFORE_INVARIANTS = 25_000
+"""The calls of a search after which it is worth asking whether the state grows without end."""
+_Prover = Callable[[AnySizeModel, float], Result]
 
 
 @dataclass
@@ -107,45 +111,69 @@ class ExplicitBatch:
     def _is_liveness(self, name: str) -> bool:
         return any(m.name == name for m in self.python.model.instance.with_role(*LIVENESS))
 
-    def decide(self, query: Query, symbolic: Callable[[float], Result] | None) -> Result:
-        """Decides one query. `symbolic` answers the query within so many seconds; it is None if the
-        spec is not compiled."""
+    def decide(self, query: Query, symbolic: Callable[[float], Result]) -> Result:
+        """Decides one query. `symbolic` answers the query within so many seconds."""
         started = time.monotonic()
         result = self._decided(query, symbolic)
-        if isinstance(result.answer, Refuted) and not result.answer.trace.steps:
-            result = replace(result, answer=replace(result.answer, shortest=True))
         if is_open(result) and isinstance(model := query.model(), SpecModel):
             self.begins()
             result = with_failed_step(result, model.compiled, model.grounding.sizes, self.seconds)
-        elif is_open(result) and self.python.has_run_out:
-            result = self._proved_for_slice(query) or result
-        return replace(result, seconds=time.monotonic() - started)
+        return _finished(result, started)
 
-    def _proved_for_slice(self, query: Query) -> Result | None:
-        """Try a proof that leaves out the parts which may have made the search endless."""
-        scenario, name = query.claim.scenario, method_of(query)
-        assert isinstance(scenario, SpecScenario)
-        if not (slice_ := scenario.slice):
-            return None
-        if name == NO_ERRORS and (slice_.may_fail or slice_.spec.uncompiled):
-            return None
-        model = replace(scenario, errors=name == NO_ERRORS).first_order_model()
-        if name not in model.properties:
+    def decide_ungrounded(self, query: Query, prove: _Prover) -> Result:
+        """Decide a query about a spec that runs in CPython, by a search or else by invariants.
+
+        The search gets all its time first, unless the state seems to grow without end.
+        """
+        started, proof = time.monotonic(), None
+        if not self._searched_for and self._seems_endless:
+            result = self._result(query)
+            if result.is_undecided and (proof := self._by_invariants(query, prove)):
+                result = proof
+            if not result.is_undecided or query.expectation is Expectation.OPEN:
+                return _finished(result, started)
+        result = self._searched_up_to(query, self.seconds, walks=True)
+        if is_open(result) and self.python.has_run_out:
+            proof = proof or self._by_invariants(query, prove)
+            result = self._combined(result, proof) if proof else result
+        return _finished(result, started)
+
+    @cached_property
+    def _seems_endless(self) -> bool:
+        if self.python.model.instance.spec.__violates__:
+            return False
+        self.begins()
+        self.python.search(countdown(self.seconds / 16), _BEFORE_INVARIANTS)
+        return self.python.seems_endless()
+
+    def _by_invariants(self, query: Query, prove: _Prover) -> Result | None:
+        model = _slice_model(query)
+        if model is None or method_of(query) not in model.properties:
             return None
         self.begins()
-        prover = AnySizeProver(model, countdown(self.seconds / 8))
-        result = _proved(prover, query, model.property_of(name))
-        return None if result.is_undecided else result
+        return prove(model, self.seconds / (1 if self._seems_endless else 8))
 
-    def _decided(self, query: Query, symbolic: Callable[[float], Result] | None) -> Result:
+    def _combined(self, searched: Result, proof: Result) -> Result:
+        """Return the proof, or else say why both the search and the proof have failed."""
+        model = _slice_model(searched.query)
+        assert model is not None
+        if not proof.is_undecided:
+            return proof
+        if not (model.slice and model.slice.is_whole):
+            return searched
+        self.begins()
+        answer = Unknown(f"{searched.reason}. In addition, {proof.reason}", ENGINE)
+        return with_failed_step(
+            replace(searched, answer=answer), model.slice.spec, model.fixed, self.seconds
+        )
+
+    def _decided(self, query: Query, symbolic: Callable[[float], Result]) -> Result:
         model, live = query.model(), self._liveness
         # Both searches can answer these queries, so the one that is further ahead continues.
         is_shared = self._is_liveness(method_of(query)) or method_of(query) == NO_DEADLOCK
         if live and is_shared and live._searched_for >= self._searched_for:
             return live._decided(query, symbolic)
-        if symbolic is None or (
-            isinstance(model, SpecModel) and model.not_compiled(method_of(query))
-        ):
+        if isinstance(model, SpecModel) and model.not_compiled(method_of(query)):
             return self._searched_up_to(query, self.seconds, walks=True)
         if method_of(query) == NO_DEADLOCK:
             if query.claim.is_warning:
@@ -297,6 +325,17 @@ class ExplicitBatch:
         about = replace(about, assumptions=tuple(dict.fromkeys((*about.assumptions, *tried))))
         files = search_certificate(about, verdict.states, manifest_path(query))
         return Result(query, proof, 0.0, files)
+
+
+def _finished(result: Result, started: float) -> Result:
+    if isinstance(result.answer, Refuted) and not result.answer.trace.steps:
+        result = replace(result, answer=replace(result.answer, shortest=True))
+    return replace(result, seconds=time.monotonic() - started)
+
+
+def _slice_model(query: Query) -> AnySizeSpecModel | None:
+    assert isinstance(query.claim.scenario, SpecScenario)
+    return query.claim.scenario.slice_model
 
 
 def with_failed_step(result: Result, spec: CompiledSpec, fixed: Sizes, seconds: float) -> Result:

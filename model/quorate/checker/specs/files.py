@@ -336,6 +336,14 @@ class SpecScenario:
         return AnySizeSpecModel(system, safety, fixed, spec, slice=self.slice)
 
     @cached_property
+    def slice_model(self) -> AnySizeSpecModel | None:
+        """The one system in which all properties of a fixed size are proved if no search ends."""
+        if self.slice is None:
+            return None
+        has_all_errors = not (self.slice.may_fail or self.slice.spec.uncompiled)
+        return replace(self, errors=has_all_errors).first_order_model()
+
+    @cached_property
     def _model(self) -> SpecModel:
         return SpecModel(self.instance, self.errors, self.without)
 

@@ -10,18 +10,22 @@ from dataclasses import dataclass, replace
 
 from quorate.errors import InputError
 from quorate.spec.compiler import CompiledSpec
+from quorate.spec.compiler.system import RAISES
 from quorate.spec.debugger import NO_ERRORS, SAFETY, Debugger, Violation
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep
 from quorate.spec.language import Role
 from quorate.spec.types import UnsupportedType
 from quorate.system.first_order import terms as fo
-from quorate.system.first_order.evaluation import rows
+from quorate.system.first_order.evaluation import is_listed, rows
 from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
-from quorate.system.first_order.translation import UntranslatableError
+from quorate.system.first_order.translation import UntranslatableError, within
 
 LARGEST_SIZE = 32
 _ATTEMPTS = 4
+_WINDOWS = (range(2), range(3), range(-1, 5), range(-1, 9))
+"""The positions and the ints that unbounded collections may have, from the simplest upwards."""
+_FEW_CELLS = 100
 
 
 @dataclass(frozen=True)
@@ -46,6 +50,12 @@ class _Goal:
     action: fo.Transition
     assumed: Sequence[Method]
     formulas: tuple[fo.Term, ...]
+    window: range | None = None
+
+    def confined(self, symbols: Sequence[fo.Symbol], window: range) -> "_Goal":
+        """Keep the collections within a window, because a solver may make a set infinite."""
+        limits = (_is_confined(symbol, window) for symbol in (*symbols, *self.action.parameters))
+        return replace(self, formulas=(*self.formulas, fo.and_(*limits)), window=window)
 
 
 @dataclass(frozen=True)
@@ -105,6 +115,10 @@ class StepFinder:
         """Grow all sorts together until a goal has a model, and then shrink each sort."""
         sorts = self.spec.system.sorts
         free = [sort.name for sort in sorts if sort.name not in self.fixed]
+        variables = self.spec.system.variables
+        symbols = (*variables, *(symbol for goal in goals for symbol in goal.action.parameters))
+        if any(fo.is_infinite(domain) for symbol in symbols for domain in symbol.arguments):
+            goals = [goal.confined(variables, window) for window in _WINDOWS for goal in goals]
 
         def at(sizes: fo.Sizes) -> tuple[_Goal, Model] | None:
             solver = Solver(sorts, {**sizes, **self.fixed})
@@ -138,10 +152,19 @@ class StepFinder:
                 chosen.append(wish)
             return better is not None
 
+        def cells_of(symbol: fo.Symbol) -> list[fo.Term]:
+            every = [*_cells(symbol, sizes, goal.window)]
+            if not symbol.is_sparse or len(every) <= _FEW_CELLS:
+                return every
+            used = [cell for cell in every if is_listed(symbol, model.value(cell))]
+            is_used = (fo.and_(*map(fo.equal, symbol.parameters, cell.arguments)) for cell in used)
+            chosen.append(_has_default_unless(symbol, fo.or_(*is_used)))
+            return used
+
         cells = {
             cell: start.value(cell) if start and symbol in system.variables else _first(cell, sizes)
             for symbol in (*system.variables, *goal.action.parameters)
-            for cell in _cells(symbol, sizes)
+            for cell in cells_of(symbol)
         }
         offsets = {cell: _offset(cell, value) for cell, value in cells.items()}
         # A counter that has run backwards is rarely the reason why a proof fails.
@@ -169,9 +192,11 @@ class StepFinder:
             sized = replace(spec.instance, sizes={**spec.instance.sizes, **free})
             spec = replace(spec, instance=sized)
         python, methods = Debugger(spec.instance), {m.name: m for m in spec.instance.methods}
-        action, assumed = methods[goal.action.name], [methods[m.name] for m in goal.assumed]
-        before = spec.decode(model.interpretation(spec.system.variables))
-        arguments = spec.decode_arguments(action.name, model.interpretation(goal.action.parameters))
+        action = methods[goal.action.name.removesuffix(RAISES)]
+        assumed = [methods[m.name] for m in goal.assumed]
+        before = spec.decode(model.interpretation(spec.system.variables, goal.window))
+        inputs = model.interpretation(goal.action.parameters, goal.window)
+        arguments = spec.decode_arguments(action.name, inputs)
         if len(arguments) < len(action.parameters):  # A slice has left out a parameter.
             return None
         if any(python.violation(method, [before]) for method in assumed):
@@ -197,8 +222,27 @@ def _error_in_property(python: Debugger, states: Sequence[SpecState]) -> Violati
     return next((violation for violation in violations if violation and violation.error), None)
 
 
-def _cells(symbol: fo.Symbol, sizes: fo.Sizes) -> Iterator[fo.Term]:
-    for row in rows(symbol, sizes):
+def _is_confined(symbol: fo.Symbol, window: range) -> fo.Term:
+    limits, numbers = [], fo.Numbers(window[0], window[-1])
+    if symbol.result == fo.POSITIONS:
+        limits.append(fo.closed(within(symbol(*symbol.parameters), fo.Numbers(0, window.stop))))
+    if symbol.is_sparse:
+        inside = (
+            within(key, fo.Maybe(numbers) if isinstance(key.domain, fo.Maybe) else numbers)
+            for key in symbol.parameters
+            if fo.is_infinite(key.domain)
+        )
+        limits.append(_has_default_unless(symbol, fo.and_(*inside)))
+    return fo.and_(*limits)
+
+
+def _has_default_unless(symbol: fo.Symbol, condition: fo.Term) -> fo.Term:
+    is_default = fo.equal(symbol(*symbol.parameters), fo.default(symbol.result))
+    return fo.closed(fo.or_(condition, is_default))
+
+
+def _cells(symbol: fo.Symbol, sizes: fo.Sizes, window: fo.Window) -> Iterator[fo.Term]:
+    for row in rows(symbol, sizes, window):
         yield symbol(*map(fo.literal, row, symbol.arguments))
 
 

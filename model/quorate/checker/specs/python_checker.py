@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import psutil
 
 from quorate.checker.specs.python_model import PythonModel, why_unbounded
-from quorate.checker.specs.walking import TOO_DEEP, Walker
+from quorate.checker.specs.walking import TOO_DEEP, Walker, keeps_growing
 from quorate.engines.spec_search.calls import NETWORK
 from quorate.engines.spec_search.search import ENGINE, Found, Search
 from quorate.errors import EvidenceError, InputError
@@ -28,7 +28,7 @@ from quorate.workers.race import announce
 MOST_MEGABYTES = 4000
 _BEFORE_GUESSING = 35_000
 """The calls after which a search is interrupted for one that assumes symmetry."""
-_FEW_WALKS = 100
+_FEW_WALKS, _WALKING_IF_ENDLESS = 100, 1.0
 WALKING_SHARE = 1 / 4
 """The last part of the time limit, which the walks get if the search cannot finish."""
 _EARLY_SHARE, _TURNS = 1 / 14, 12
@@ -110,6 +110,14 @@ class PythonChecker:
 
         self.walk(lambda: remaining_seconds() if count() < _FEW_WALKS else 0)
 
+    def seems_endless(self) -> bool:
+        """Whether the search is unfinished, and a list or an int keeps growing in random walks."""
+        if not (self._left_for_walks() and keeps_growing(self.model.instance)):
+            return False
+        # The search may never resume, so walks look for the deeper failures and situations.
+        self.walk_briefly(countdown(_WALKING_IF_ENDLESS))
+        return not self._has_failure()
+
     def guess_briefly(self, remaining_seconds: Callable[[], float], most_calls: int) -> None:
         """Follow an unfinished search with one that assumes symmetry, and so gets deeper."""
         if self._may_guess_symmetry and (wanted := self._left_for_walks()):
@@ -121,8 +129,9 @@ class PythonChecker:
 
     @property
     def has_run_out(self) -> bool:
-        """Whether only a limit of time or memory has stopped the search and the walks."""
-        return bool(self._left_for_walks())
+        """Whether only a limit of time or memory, or the ints tried, stopped the search."""
+        is_at_edge = self._search and self._search.at_edge and not self._refusal
+        return bool(self._left_for_walks() or is_at_edge)
 
     def _left_for_walks(self) -> list[str]:
         """Return the undecided names that a finite trace can show."""

@@ -1,6 +1,8 @@
 """The random walks with which `check` looks for failures beyond the depth of its search."""
 
+from collections import deque
 from collections.abc import Callable, Collection
+from contextlib import suppress
 from itertools import islice
 from random import Random
 
@@ -8,14 +10,19 @@ from quorate.engines.spec_search.search import ENGINE, Found, properties_for
 from quorate.engines.spec_search.walks import Walks
 from quorate.errors import InputError
 from quorate.spec.instance import SpecInstance
-from quorate.spec.interpreter import Interpreter
+from quorate.spec.interpreter import Interpreter, SpecError
 from quorate.spec.sampling import MOST_LISTED
+from quorate.spec.types import within
 from quorate.workers.race import announce
 
 TOO_DEEP = "a value in the state is nested too deeply; bound its depth"
 _LENGTHS = (32, 64, 64, 128, 512)
 """Each walk has one of these limits, because the depth of a bug is not known."""
 _BETWEEN_ANNOUNCEMENTS = 200
+_GROWTH, _GROWTH_WORK = 10, 2500
+"""A spec seems endless if a list or an int grows by this much, within this many calls."""
+_LEG, _MOST_LEGS = 16, 60
+"""Each leg of that walk favours other actions."""
 
 
 class Walker:
@@ -55,3 +62,27 @@ class Walker:
         for name in sorted(wanted & walk.shown):
             self.found[name] = Found.of(start, self._walks.shortened(walk, name).steps)
         return wanted & walk.shown
+
+
+def keeps_growing(instance: SpecInstance) -> bool:
+    """Guess whether a spec has infinitely many states, from how far its lists and ints grow."""
+    walks, random = Walks(instance, (), is_compiled=False), Random(0)
+    with suppress(InputError, SpecError, RecursionError, StopIteration), walks.guarded():
+        state = start = next(Interpreter(instance).initial_states())
+        # A queue with a place for each member is still finite.
+        enough = _GROWTH + max(map(len, instance.members.values()), default=0)
+        for _ in range(_MOST_LEGS):
+            later = {**state, **walks.state_after(state, _LEG, random)}
+            if any(_extent(later[name]) - _extent(start[name]) >= enough for name in start):
+                return True
+            if walks.work > _GROWTH_WORK:
+                break
+            state = start if later == state else later
+    return False
+
+
+def _extent(value: object) -> int:
+    """Return the largest length of a sequence, or magnitude of an int, within a value."""
+    parts = [*within(value)]
+    lengths = (len(part) for part in parts if isinstance(part, list | deque | tuple))
+    return max((*lengths, *(abs(part) for part in parts if type(part) is int)), default=0)

@@ -104,7 +104,7 @@ class Walks:
                 self._restart(obstacle)
 
     @property
-    def _work(self) -> int:
+    def work(self) -> int:
         """The effort so far, which is the same on every machine."""
         return self._calls.count + self._followed
 
@@ -206,13 +206,27 @@ class Walks:
     def _shows(self, state: State, name: str) -> bool:
         return (name, None) in self._rules.examine(state)[1]
 
+    def state_after(self, start: SpecState, length: int, random: Random) -> SpecState:
+        """Return the state in which a walk of at most `length` random steps ends."""
+
+        def walk() -> SpecState:
+            here, weights = self._visit(self._encoded(start)), Weights(self._actions, random)
+            for _ in range(length):
+                step = here.is_within and self._random_step(here, weights, frozenset(), set())
+                if not step:
+                    break
+                here = self._visit(step[1])
+            return self._calls.decoded(here.state)
+
+        return self._retrying(walk)
+
     def shortened(self, walk: Walk, name: str) -> Walk:
         """Remove the steps that the walk does not need to show this name, within a work limit."""
         return replace(walk, steps=self._retrying(lambda: self._shortened(walk, name)))
 
     def _shortened(self, walk: Walk, name: str) -> list[Call]:
         self._calls.most_steps = math.inf
-        start, most_work = self._encoded(walk.start), self._work + _SHORTENING_WORK
+        start, most_work = self._encoded(walk.start), self.work + _SHORTENING_WORK
         # The calls may be from before a restart, when values had other numbers.
         steps = [self._calls.renewed(call) for call in walk.steps]
         if name == NO_ERRORS and (exact := self._follow(start, steps, name)) is not None:
@@ -221,7 +235,7 @@ class Walks:
         while is_shrinking:
             is_shrinking = False
             for omitted in _omissions(steps):
-                if self._work > most_work:
+                if self.work > most_work:
                     return steps
                 rest = [call for number, call in enumerate(steps) if number not in omitted]
                 shorter = self._follow(start, rest, name) if len(rest) < len(steps) else None

@@ -290,7 +290,7 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
     if scenario.not_compiled and not scenario.instance.spec.__violates__:
         has_any_size = any(scenario_of(result).is_for_any_size for result in results)
         is_undecided = any(result.is_promised and result.is_undecided for result in results)
-        if not has_any_size and (scenario.sizes or is_undecided):
+        if not has_any_size and (scenario.sizes or is_undecided) and not _is_own_slice(scenario):
             proof = "for any size" if scenario.sizes else "by invariants"
             first, *others = _blockers(scenario) or [_spelt(scenario.not_compiled)]
             yield f"Checked as plain Python. A proof {proof} needs a change: {first}."
@@ -299,6 +299,10 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
 
 def _spelt(refusal: NotCompiled) -> str:
     return f"{refusal.place.relative()}: {refusal.reason}"
+
+
+def _is_own_slice(scenario: SpecScenario) -> bool:
+    return scenario.slice is not None and scenario.slice.is_whole
 
 
 def _blockers(scenario: SpecScenario) -> list[str]:
@@ -434,7 +438,7 @@ def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
             hint = (
                 "This does not mean that the property is false. A @q.lemma may complete the proof."
             )
-            if scenario_of(same[-1]).slice:
+            if _blockers(scenario_of(same[-1])):
                 hint = (
                     "This does not mean that the property is false. Its proof may need a guard "
                     "that is not compiled, so rewrite the code listed here before adding a lemma."

@@ -11,9 +11,8 @@ from typing import Any
 from quorate.spec import types
 from quorate.spec.compiler import layout, values
 from quorate.spec.compiler.execution import labels_in
-from quorate.spec.compiler.lists import list_of
 from quorate.spec.compiler.source import check_class, source_of
-from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value
+from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value, list_of
 from quorate.spec.instance import Attribute, Late, SpecInstance
 from quorate.spec.interpreter import Interpreter
 from quorate.spec.language import ANY, Each, Sort
@@ -21,6 +20,7 @@ from quorate.spec.types import (
     DictType,
     EnumType,
     ListType,
+    RecordType,
     SetType,
     SortType,
     Type,
@@ -43,10 +43,16 @@ class Constants:
     without state are evaluated.
 
     No compiled operation makes a new string, so `str` is a `Literal` of those that the spec names:
-    the ones in its types and starts, and the `strings` that were found in its methods."""
+    the ones in its types and starts, and the `strings` that were found in its methods.
 
-    def __init__(self, instance: SpecInstance, strings: Sequence[str] = ()) -> None:
-        self.instance = instance
+    If the compilation `is_extended`, it also accepts unbounded collections, mutable dataclasses and
+    other constructs that fixed sizes leave to the explicit search. Its result is never grounded.
+    """
+
+    def __init__(
+        self, instance: SpecInstance, strings: Sequence[str] = (), *, is_extended: bool = False
+    ) -> None:
+        self.instance, self.is_extended = instance, is_extended
         self.names_members = False
         self.written = {a.name: a.start for a in instance.attributes if a.is_constant}
         declared = [attribute.type for attribute in instance.attributes]
@@ -57,7 +63,7 @@ class Constants:
         """The declared types whose values may be of several kinds."""
         self.source_of = cache(source_of)
         """The files are read once for each spec."""
-        self.has_lists = any(isinstance(part, ListType) for part in every_type)
+        self.has_lists = is_extended or any(isinstance(part, ListType) for part in every_type)
         self.strings: tuple[str, ...] = ()
         if any(map(types.is_text, every_type)):
             starts = [a.start for a in instance.attributes if not isinstance(a.start, Late)]
@@ -75,8 +81,15 @@ class Constants:
             dataclasses.replace(instance, sizes={**instance.sizes, **samples})
         )
 
+    def structured(self, type_: Type) -> Type:
+        return layout.structured(type_) if self.is_extended else type_
+
+    def check_record(self, cls: type) -> None:
+        check_class(cls, may_be_mutable=self.is_extended)
+
     def finite(self, type_: Type) -> Type:
-        """The type with the strings of the spec in place of `str`."""
+        """The `structured` type with the strings of the spec in place of `str`."""
+        type_ = self.structured(type_)
         if not self.strings:
             return type_
         labels = EnumType(self.strings)
@@ -103,8 +116,12 @@ class Constants:
 
     def _typed(self, written: Any, type_: Type) -> Value:
         value, members = self._sample.value(written, type_), self._sample.instance.members
-        type_ = next(t for t in layout.alternatives(type_) if has_type(value, t, members))
-        match type_:
+        fitting = [t for t in layout.alternatives(type_) if has_type(value, t, members)]
+        if not fitting:
+            raise Refusal(_SUBCLASS)
+        match type_ := fitting[0]:
+            case RecordType(cls, declared) if layout.is_mutable(type_):
+                return Product(cls, tuple(self._typed(getattr(value, n), t) for n, t in declared))
             case DictType(key, item) if isinstance(written, Each):
                 each = self._typed(written.value, item)
                 return Container(
@@ -123,6 +140,8 @@ class Constants:
                 listed = values.listing(type(value), (self._typed(v, item) for v in _sorted(value)))
                 return self._compact(listed, item)
             case ListType(cls, item):
+                if type(value) is not cls and cls is tuple:
+                    raise Refusal(_SUBCLASS)
                 return list_of(cls, [self._typed(v, item) for v in written])
             case EnumType():
                 term = next(term for term, label in values.labelled(type_) if label == value)
@@ -153,7 +172,7 @@ class Constants:
             cases = (Case((), TRUE, self.lift(k), self.lift(v)) for k, v in value.items())
             return values.container(dict, cases)
         if is_record(value) and not isinstance(value, enum.Enum | type):
-            check_class(cls)
+            self.check_record(cls)
             return Product(cls, tuple(map(self.lift, fields(value).values())))
         if cls is str and self.strings and value not in self.strings:
             raise NewString(value)
@@ -172,6 +191,7 @@ class Constants:
             return term
 
 
+_SUBCLASS = "this initial value is of a subclass; declare its exact class"
 _USE = "use bool, int, a string, an Enum, a set, a dict, a tuple or a frozen dataclass"
 
 

@@ -1,6 +1,6 @@
 """The symbolic execution of one method: its variables, its path, and when it is disabled or fails.
 
-Both arms of a branch are run and their results merged. A set, dict or list that has a name is
+Both arms of a branch are run and their results merged. A mutable object that has a name is
 handled through a `Reference`, so a change made through one name is seen through the others. No
 object is ever in two places of the state.
 """
@@ -29,7 +29,7 @@ from quorate.spec.compiler.values import (
     branches,
     merge,
 )
-from quorate.spec.types import EnumType, IntType, Type, parts
+from quorate.spec.types import EnumType, IntType, Type, field_names, parts
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Term, and_, not_, or_
 
@@ -50,12 +50,23 @@ class Root:
 
 @dataclass(frozen=True, eq=False)
 class Reference(Value):
-    """The set or dict that was at these keys of the root. `since` has, for the root and each key,
-    how many objects had been replaced when it was looked up."""
+    """The mutable object that was at these keys of the root. `since` has, for the root and each
+    key, how many objects had been replaced when it was looked up."""
 
     root: Root
     keys: tuple[Value, ...]
     since: tuple[int, ...]
+
+
+@dataclass(frozen=True)
+class Field:
+    """The field of a mutable record. As a `Known`, it is among the keys of a reference."""
+
+    name: str
+
+
+def field_in(key: Value) -> Field | None:
+    return key.value if isinstance(key, Known) and isinstance(key.value, Field) else None
 
 
 class Change(enum.Enum):
@@ -238,6 +249,13 @@ class Execution:
         self.errors[errors:] = [logic.exists(case.variables, e) for e in self.errors[errors:]]
         self.store, self.path, self.facts, self._replaced, self._outside_loop = saved
 
+    @contextmanager
+    def trial(self) -> Iterator[None]:
+        """Forget the guards and errors of a block that will be run again."""
+        guards, errors = len(self.guards), len(self.errors)
+        yield
+        del self.guards[guards:], self.errors[errors:]
+
     # Reading
 
     def read(self, root: Root) -> Value:
@@ -253,10 +271,18 @@ class Execution:
         content = self.peek(dictionary)
         assert isinstance(content, Container)
         present, value = values.lookup(content, key)
-        if isinstance(dictionary, Reference):
-            keys, since = (*dictionary.keys, key), (*dictionary.since, len(self._replaced))
-            value = self._named(value, Reference(dictionary.root, keys, since))
-        return present, value
+        return present, self._part_of(dictionary, key, value)
+
+    def field(self, record: Value, name: str) -> Value:
+        """Return the field of a record, or of a reference to one."""
+        key = Known(Field(name))
+        return self._part_of(record, key, _at(self.peek(record), [key]))
+
+    def _part_of(self, owner: Value, key: Value, value: Value) -> Value:
+        if not isinstance(owner, Reference):
+            return value
+        keys, since = (*owner.keys, key), (*owner.since, len(self._replaced))
+        return self._named(value, Reference(owner.root, keys, since))
 
     def _named(self, value: Value, reference: Reference) -> Value:
         """The value at a place, with the reference in place of a set or a dict."""
@@ -280,12 +306,15 @@ class Execution:
         content = _at(value.root.value or self.store[value.root], value.keys)
         for condition, old in reversed([*self._replacements(value)]):
             content = merge(condition, _at(old, value.keys), content)
+        if any(values.is_a(part, list) for _, part in branches(content)) and not value.keys:
+            cases = (k.only_if(c) for c, part in branches(content) for k in _cases_of(part))
+            return values.container(list, cases)
         found = values.choice(pair for pair in branches(content) if values.is_mutable(pair[1]))
-        if isinstance(found, Container | ListValue):
+        if isinstance(found, Container | ListValue | Product):
             return found
         if found is not NOTHING:
             raise Refusal(
-                "this collection may have different types; use a separate attribute for each type"
+                "this object may have different types; use a separate attribute for each type"
             )
         return Container(dict, ())
 
@@ -314,7 +343,7 @@ class Execution:
 
     def named(self, value: Value) -> Value:
         """The value for a local variable: each new set or dict in it becomes a temporary."""
-        if values.is_a(value, Iterator):
+        if values.is_a(value, Iterator) or isinstance(value, values.Combinations):
             raise Refusal("an iterator can be used only once; write a list or a set instead")
         if values.is_object(value):
             root = Root("a local collection", temporary=True)
@@ -330,6 +359,8 @@ class Execution:
             if self._moves_of(value.root):
                 raise Refusal(_ALIAS)
             content = self.load(value)
+            if not values.is_object(content):
+                raise Refusal(_UNORDERED)
             target = target if target and target.type else None
             move = _Move(self.path, target, self._writes[target] + 1 if target else 0)
             self._moves.setdefault(value.root, []).append(move)
@@ -338,7 +369,17 @@ class Execution:
             return value
         if isinstance(value, values.Choice):
             return values.choice((c, self.stored(part, target)) for c, part in value.branches)
+        if values.is_a(value, list) and target and target.type:
+            raise Refusal(_UNORDERED)
         return immutable(value)
+
+    def is_collecting(self, target: Value) -> bool:
+        """Whether the target is a local list that is filled in the unknown order of a loop."""
+        if not (isinstance(target, Reference) and target.root.temporary and not target.keys):
+            return False
+        content = self.peek(target)
+        is_list = isinstance(content, ListValue) and content.cls is list
+        return values.is_a(content, list) or (is_list and target.root in self._outside_loop)
 
     def change(self, reference: Value, change: Change, operand: Value, *key: Value) -> None:
         """Changes a set or a dict in place."""
@@ -377,8 +418,12 @@ class Execution:
 
 
 _ALIAS = (
-    "this would put one set, dict or list in two places; store a copy, as in set(items) or "
+    "this would put one mutable object in two places; store a copy, as in set(items) or "
     "{key: set(items) for key, items in table.items()}"
+)
+_UNORDERED = (
+    "the positions in this list are not tracked, because it was filtered or built in a loop; "
+    "store a set, or use remove, extend or a slice"
 )
 _STORED = "this collection has been stored elsewhere; use it there, or store a copy of it"
 
@@ -391,8 +436,10 @@ def immutable(value: Value) -> Value:
     """The value, for an item of a set or a list, a key, or a field of a record."""
     for part in values.parts(value):
         if isinstance(part, Reference) or values.is_object(part):
-            raise Refusal("a set, dict or list cannot be kept here; write frozenset(...)")
-        is_data = isinstance(part, Atom | Known | Product | values.Choice)
+            raise Refusal(
+                "a mutable object cannot be kept here; use frozenset, tuple or frozen=True"
+            )
+        is_data = isinstance(part, Atom | Known | Product | ListValue | values.Choice)
         if not (is_data or values.is_a(part, frozenset)):
             raise Refusal("this cannot be stored; make it a set, as in frozenset(...)")
     return value
@@ -410,12 +457,29 @@ def _mapped(value: Value, function: Callable[[Value], Value]) -> Value:
 
 def _at(value: Value, keys: Sequence[Value]) -> Value:
     for key in keys:
-        value = values.choice(
-            (condition, values.lookup(part, key)[1])
-            for condition, part in branches(value)
-            if isinstance(part, Container) and part.cls is dict
-        )
+        value = values.choice((c, _item(part, key)) for c, part in branches(value))
     return value
+
+
+def _item(option: Value, key: Value) -> Value:
+    if field := field_in(key):
+        return fields(option).get(field.name, NOTHING)
+    if isinstance(option, Container) and option.cls is dict:
+        return values.lookup(option, key)[1]
+    return NOTHING
+
+
+def fields(option: Value) -> dict[str, Value]:
+    """The fields of a record by name; empty for any other value."""
+    if not isinstance(option, Product) or option.cls is tuple:
+        return {}
+    return dict(zip(field_names(option.cls), option.items, strict=True))
+
+
+def _cases_of(items: Value) -> tuple[Case, ...]:
+    collection = values.as_container(items) if isinstance(items, ListValue) else items
+    assert isinstance(collection, Container)
+    return collection.cases
 
 
 def _changed(old: Value, write: Write) -> Value:
@@ -426,6 +490,8 @@ def _changed(old: Value, write: Write) -> Value:
         return merge(logic.exists(variables, condition), operand, old)
     if isinstance(old, values.Choice):
         return _mapped(old, lambda part: _changed(part, write))
+    if write.keys and (field := field_in(write.keys[0])):
+        return _changed_record(old, field.name, replace(write, keys=write.keys[1:]))
     if write.keys:
         return _changed_dict(old, write) if isinstance(old, Container) and old.cls is dict else old
     match old, write.change, operand:
@@ -437,16 +503,11 @@ def _changed(old: Value, write: Write) -> Value:
             new = values.integer(fo.add(logic.unwrapped(term), step))
             return merge(and_(condition, not_(logic.is_none(term))), new, old)
         case ListValue(cls), Change.REFILL, ListValue() if cls is operand.cls:
-            variables, condition, definitions = logic.solved(variables, condition)
-            operand = values.substituted(operand, definitions)
-            if values.mentions(operand, variables):
-                raise Refusal("the items of this list would depend on the order of a loop")
-            return merge(logic.exists(variables, condition), operand, old)
-        case Container(cls, cases), Change.ADD, Container(_, more) if cls is set:
+            return _overwritten(old, write)
+        case Container(cls) | ListValue(cls), Change.ADD, Container(_, more) if cls is operand.cls:
             added = (case.substituted({}).only_if(condition) for case in more)
-            return old.with_cases(
-                (*cases, *(replace(case, variables=variables + case.variables) for case in added))
-            )
+            added = (replace(case, variables=variables + case.variables) for case in added)
+            return values.container(cls, (*_cases_of(old), *added))
         case Container(cls), Change.REMOVE | Change.KEEP, Container() if cls is set:
 
             def stays(item: Value) -> Term:
@@ -456,6 +517,23 @@ def _changed(old: Value, write: Write) -> Value:
 
             return values.filtered(old, stays)
     return old
+
+
+def _overwritten(old: Value, write: Write) -> Value:
+    variables, condition, definitions = logic.solved(write.variables, write.condition)
+    operand = values.substituted(write.operand, definitions)
+    if values.mentions(operand, variables):
+        raise Refusal("this value would depend on the order of a loop")
+    return merge(logic.exists(variables, condition), operand, old)
+
+
+def _changed_record(old: Value, name: str, write: Write) -> Value:
+    items = fields(old)
+    if not (isinstance(old, Product) and values.is_object(old) and name in items):
+        return old
+    is_assigned = write.change is Change.ASSIGN and not write.keys
+    items[name] = (_overwritten if is_assigned else _changed)(items[name], write)
+    return Product(old.cls, tuple(items.values()))
 
 
 def _changed_dict(old: Container, write: Write) -> Container:

@@ -4,17 +4,19 @@ import ast
 import builtins
 import enum
 import inspect
+import itertools
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
+from functools import partial
 from types import FunctionType, UnionType
 from typing import Any
 
 from quorate.errors import Place
 from quorate.spec import language, network, processes
-from quorate.spec.compiler import functions, library, logic, values
+from quorate.spec.compiler import functions, idioms, lists, logic, values
 from quorate.spec.compiler.constants import Constants
 from quorate.spec.compiler.execution import (
     Execution,
@@ -22,6 +24,7 @@ from quorate.spec.compiler.execution import (
     Reference,
     Root,
     Write,
+    fields,
     immutable,
 )
 from quorate.spec.compiler.functions import Functions
@@ -172,7 +175,9 @@ class Expressions(ABC):
             case ast.Attribute(target, name):
                 return self.attribute(self.expression(target), name)
             case ast.Subscript(target, ast.Slice() as span):
-                return self.with_slice(target, span, self.library.lists.slice)
+                return self.with_slice(
+                    target, span, lambda *bounds: lists.simplest(self.library.lists.slice(*bounds))
+                )
             case ast.Subscript(target, key):
                 return self.library.subscript(self.expression(target), self.expression(key))
             case ast.Call():
@@ -188,6 +193,8 @@ class Expressions(ABC):
                 return self.library.binary(operator, self.expression(left), self.expression(right))
             case ast.Compare(left, [operator], [right]) if _divides(left) or _divides(right):
                 return boolean(self._with_division(left, operator, right))
+            case ast.Compare() if self.constants.is_extended and (holds := self._idiom(node)):
+                return boolean(holds)
             case ast.Compare(left, operators, rights):
                 return boolean(self._chain(self.expression(left), operators, rights))
             case ast.IfExp(test, then, otherwise):
@@ -199,6 +206,10 @@ class Expressions(ABC):
             case ast.NamedExpr(target, operand):
                 self.assign(target, self.expression(operand))
                 return self._name(target.id)
+            case ast.Tuple(items) | ast.List(items) if self.constants.is_extended and any(
+                isinstance(item, ast.Starred) for item in items
+            ):
+                return self._concatenated(tuple if isinstance(node, ast.Tuple) else list, items)
             case ast.Tuple(items):
                 return Product(tuple, tuple(self._items(items)))
             case ast.Set(items):
@@ -210,7 +221,9 @@ class Expressions(ABC):
                 pairs = (self._pair(k, v) for k, v in zip(keys, items, strict=True) if k)
                 return values.container(dict, pairs)
             case ast.SetComp():
-                return replace(self._listed(node, may_repeat=True), cls=set, ordered=False)
+                return replace(
+                    self._listed(node, may_repeat=True), cls=set, ordered=False, span=None
+                )
             case ast.ListComp():
                 return self.library.new_list(self._listed(node))
             case ast.GeneratorExp():
@@ -237,6 +250,17 @@ class Expressions(ABC):
                 raise Refusal("* is only for tuples; join sets with |, and lists with +")
             yield from value.items
 
+    def _concatenated(self, cls: type, nodes: Sequence[ast.expr]) -> Value:
+        """Compile a list or a tuple with starred items, such as `[*log, entry]`."""
+        result: ListValue = values.list_of(cls, ())
+        for node in nodes:
+            if isinstance(node, ast.Starred):
+                part = self.library.sequence(self.expression(node.value))
+            else:
+                part = values.list_of(cls, [immutable(self.expression(node))])
+            result = self.library.lists.joined(result, part)
+        return lists.simplest(result)
+
     def with_slice(
         self,
         target: ast.expr,
@@ -246,18 +270,26 @@ class Expressions(ABC):
         """Compiles an operation on a slice by calling `use` with the list and the bounds."""
         sequence = self.expression(target)
         bounds = [self.expression(node) if node else None for node in (span.lower, span.upper)]
-        others = [part for _, part in values.options(sequence) if not self.library.is_list(part)]
+
+        def has_slices(option: Value) -> bool:
+            is_tuple = self.constants.is_extended and values.is_a(option, tuple)
+            return self.library.is_list(option) or (is_tuple and bool(immutable(option)))
+
+        others = [part for _, part in values.options(sequence) if not has_slices(part)]
         if span.step or any(part is not NONE for part in others):
-            raise Refusal("slicing needs a list with q.Length and no step; index the items instead")
+            raise Refusal("slicing needs a list and no step; index the items instead")
         if any(part is NONE for bound in bounds if bound for _, part in values.options(bound)):
             raise Refusal("a bound of this slice may be None; test that first")
         lower, upper = (self.library.number(bound) if bound else None for bound in bounds)
         return self.execution.each(
             sequence,
-            self.library.is_list,
+            has_slices,
             "None has no slices",
             lambda option: use(option, lower or fo.number(0), upper),
         )
+
+    def _idiom(self, node: ast.Compare) -> Term | None:
+        return idioms.compiled(node, self.expression, self.library)
 
     def _with_division(self, left: ast.expr, operator: ast.cmpop, right: ast.expr) -> Term:
         """Compiles a comparison that contains a division. Both sides are multiplied by the divisor,
@@ -407,15 +439,21 @@ class Expressions(ABC):
         if isinstance(option, Known):
             yield dir(option.value)
         else:
-            yield option.attributes if isinstance(option, SpecObject) else library.fields(option)
+            yield (
+                option.attributes
+                if isinstance(option, SpecObject)
+                else fields(self.execution.peek(option))
+            )
         yield from map(vars, self._classes(option))
 
     def _attribute(self, option: Value, name: str) -> Value:
         match option:
             case SpecObject(attributes) if name in attributes:
                 return self.execution.read(attributes[name])
-            case Product() if name in library.fields(option):
-                return library.fields(option)[name]
+            case Product() | Reference() if name in fields(self.execution.peek(option)):
+                return self.execution.field(option, name)
+            case Reference() if isinstance(self.execution.peek(option), Product):
+                pass  # The class of the record has the attribute.
             case Product() if name == "_replace" and values.is_a(option, tuple):
                 return BoundMethod(option, name)
             case Reference() | Container() | ListValue() if name != "maxlen":
@@ -545,7 +583,7 @@ class Expressions(ABC):
             yield from self._items([node])
             return
         function = callee.value if isinstance(callee, Known) else None
-        if function in (enumerate, zip):
+        if function in (enumerate, zip, itertools.pairwise):
             raise Refusal("a generator is evaluated lazily; write [...] around it")
         logged = len(self.execution.log)
         items = self._listed(node, may_repeat=function in functions.IGNORE_REPEATS)
@@ -616,10 +654,36 @@ class Expressions(ABC):
         def decides() -> Case:
             return Case((), not_(self.test(element)) if is_all else self.test(element), NONE)
 
-        cases = self._comprehension(clauses, decides, may_repeat=True, stops=True).cases
+        def cases_in(items: Value) -> Sequence[Case]:
+            return self._comprehension(
+                clauses, decides, may_repeat=True, stops=True, first=items
+            ).cases
+
+        first = self.expression(clauses[0].iter)
+        if isinstance(first, values.Combinations):
+            cases: Sequence[Case] = [*self._in_any_order(first, cases_in)]
+        else:
+            cases = cases_in(first)
         if is_all:
             return and_(*(logic.forall(case.variables, not_(case.condition)) for case in cases))
         return _has_any(cases)
+
+    def _in_any_order(
+        self, combinations: values.Combinations, cases_in: Callable[[Value], Sequence[Case]]
+    ) -> Iterator[Case]:
+        """Yield the combinations that decide `all` or `any`.
+
+        It counts as an error if the order within a combination matters, so `no-errors` has to
+        prove that it does not.
+        """
+        iteration = self.library.iteration(combinations.items)
+        for case in values.arrangements(iteration.cases, combinations.size):
+            assert isinstance(case.item, Product)
+            with self.execution.for_each(case):
+                rows = itertools.permutations(map(iteration.element, case.item.items))
+                decides = [_has_any(cases_in(Product(tuple, (Product(tuple, r),)))) for r in rows]
+                self.execution.fail(and_(or_(*decides), not_(and_(*decides))))
+            yield case.only_if(decides[0])
 
     def _comprehension(
         self,
@@ -627,29 +691,45 @@ class Expressions(ABC):
         element: Callable[[], Case],
         may_repeat: bool = False,
         stops: bool = False,
+        first: Value | None = None,
     ) -> Container:
-        """The list of the elements. If it `stops`, nothing is evaluated after the first."""
+        """The list of the elements. If it `stops`, nothing is evaluated after the first.
+        `first` is the value of the first clause's iterable, if that has been evaluated."""
         execution, frame, ordered = self.execution, self.frame, True
+        span: values.Span | None = None
+
+        def cases_for(
+            level: int, case: Case, item: Callable[[], Value], reached: Term
+        ) -> list[Case]:
+            with execution.for_each(case.only_if(reached)):
+                self.assign(clauses[level].target, item())
+                return [
+                    replace(
+                        inner,
+                        variables=case.variables + inner.variables,
+                        condition=and_(case.condition, inner.condition),
+                    )
+                    for inner in filtered(level)
+                ]
 
         def cases_from(level: int, iterable: Value) -> list[Case]:
-            nonlocal ordered
+            nonlocal ordered, span
             iteration = self.library.iteration(iterable, may_repeat)
             ordered &= iteration.ordered
+            if len(clauses) == 1 and not (clauses[0].ifs or stops):
+                span = iteration.span
             cases: list[Case] = []
             for case in iteration.cases:
                 reached = not_(_has_any(cases)) if stops and iteration.ordered else TRUE
                 if execution.simplified(and_(case.condition, reached)) is FALSE:
                     continue
-                with execution.for_each(case.only_if(reached)):
-                    self.assign(clauses[level].target, iteration.element(case.item))
-                    cases += [
-                        replace(
-                            inner,
-                            variables=case.variables + inner.variables,
-                            condition=and_(case.condition, inner.condition),
-                        )
-                        for inner in filtered(level)
-                    ]
+                item = partial(iteration.element, case.item)
+                if stops and iteration.span:
+                    # An item after the deciding one raises no error.
+                    with execution.trial():
+                        decides = cases_for(level, replace(case, variables=()), item, TRUE)
+                    reached = logic.never_before(case.variables[0], _has_any(decides))
+                cases += cases_for(level, case, item, reached)
             return [case for case in cases if case.condition is not FALSE]
 
         def filtered(level: int) -> list[Case]:
@@ -664,7 +744,8 @@ class Expressions(ABC):
             inner = cases_from(level + 1, self.expression(clauses[level + 1].iter))
             return [replace(case, condition=and_(condition, case.condition)) for case in inner]
 
-        first, names, outside = self.expression(clauses[0].iter), frame.names, set(execution.store)
+        first = first or self.expression(clauses[0].iter)
+        names, outside = frame.names, set(execution.store)
         own = {name: Root(name) for clause in clauses for name in assigned_names(clause.target)}
         frame.names = names | own
         execution.store |= dict.fromkeys(own.values(), UNBOUND)
@@ -682,7 +763,7 @@ class Expressions(ABC):
             raise Refusal(
                 "a comprehension cannot assign, change or require anything; use a for loop"
             )
-        return values.container(list, cases, ordered)
+        return values.container(list, cases, ordered, span)
 
 
 def _flattened(collections: ast.expr) -> ast.SetComp:

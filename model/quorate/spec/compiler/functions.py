@@ -8,7 +8,7 @@ import typing
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cache, lru_cache
+from functools import cache, lru_cache, partial
 from typing import Any
 
 from quorate.spec import choices, language, network, processes, types
@@ -16,6 +16,7 @@ from quorate.spec import refinement as relations
 from quorate.spec.compiler import logic, values
 from quorate.spec.compiler.execution import (
     entry,
+    fields,
     immutable,
     labels_in,
 )
@@ -25,31 +26,31 @@ from quorate.spec.compiler.library import (
     Sorted,
     View,
     copied,
-    each_once,
-    fields,
     fixed_items,
     identical,
     is_subclass,
     short_range,
     unpacked,
 )
-from quorate.spec.compiler.lists import list_of
-from quorate.spec.compiler.source import check_class
+from quorate.spec.compiler.lists import backwards, from_cases
 from quorate.spec.compiler.values import (
     INT,
     NONE,
     Atom,
     Case,
+    Combinations,
     Container,
     Known,
     ListValue,
     Mistake,
     Product,
     Refusal,
+    Span,
     Value,
     boolean,
     integer,
     is_a,
+    list_of,
 )
 from quorate.spec.language import OrderedSort, Sort
 from quorate.spec.reading import is_users
@@ -80,11 +81,14 @@ class Functions:
             raise Refusal(
                 "members of a sort cannot be constructed; take one as a parameter or a q.Const"
             )
-        check_class(cls)
+        self.constants.check_record(cls)
         signature = signature_of(cls)
         given = bind(signature, arguments, named)
+        keep = (
+            partial(self.execution.stored, target=None) if types.is_changeable(cls) else immutable
+        )
         items = {
-            name: immutable(given.get(name) or self._default(cls, signature.parameters[name]))
+            name: keep(given.get(name) or self._default(cls, signature.parameters[name]))
             for name in types.field_names(cls)
         }
         try:
@@ -99,20 +103,24 @@ class Functions:
     def _default(self, cls: Any, parameter: inspect.Parameter) -> Value:
         field = getattr(cls, "__dataclass_fields__", {}).get(parameter.name)
         if field is None or field.default_factory is dataclasses.MISSING:
-            return self.constants.lift(parameter.default)
-        if field.default_factory is not frozenset:
+            return immutable(self.constants.lift(parameter.default))
+        factory = field.default_factory
+        is_empty = factory in (set, dict, list, deque, tuple) or dataclasses.is_dataclass(factory)
+        if not (factory is frozenset or (is_empty and self.constants.is_extended)):
             raise Refusal(f"the default of {field.name} is computed; pass a value")
-        return self.constants.lift(frozenset())
+        return self.call(factory, (), {})
 
     def changed(self, record: Value, changes: Mapping[str, Value]) -> Value:
-        assert isinstance(record, Product)
-        return self._record(record.cls, (), fields(record) | dict(changes))
+        content = self.execution.peek(record)
+        assert isinstance(content, Product)
+        old = {name: self.execution.field(record, name) for name in fields(content)}
+        return self._record(content.cls, (), old | dict(changes))
 
     def _replace(self, record: Value, /, **changes: Value) -> Value:
         return self.execution.each(
             record,
-            lambda option: fields(option) and not is_a(option, tuple),
-            "replace takes a frozen dataclass",
+            lambda option: fields(self.execution.peek(option)) and not is_a(option, tuple),
+            "replace takes a dataclass",
             lambda option: self.changed(option, changes),
         )
 
@@ -124,7 +132,7 @@ class Functions:
         return replace(self.as_set(items), cls=frozenset)
 
     def _new_list(self, items: Value | None = None, /) -> Value:
-        if items is not None and self.library.is_list(items):
+        if items is not None and self.library.may_be_list(items):
             return replace(self.library.sequence(items), cls=list)
         return self.library.new_list(
             values.listing(list, ()) if items is None else self.library.as_list(items)
@@ -137,10 +145,42 @@ class Functions:
             else replace(self.library.sequence(items), cls=deque)
         )
 
-    def _tuple(self, items: Value, /) -> Value:
+    def _tuple(self, items: Value | None = None, /) -> Value:
+        if items is None:
+            self._check_extended(tuple)
+            return Product(tuple, ())
         listed = self.library.as_list(items)
         is_fixed = listed.ordered and all(case.condition is TRUE for case in listed.cases)
-        return Product(tuple, fixed_items(listed)) if is_fixed else listed
+        if is_fixed:
+            return Product(tuple, fixed_items(listed))
+        has_positions = self.constants.is_extended and (listed.ordered or listed.span)
+        return from_cases(tuple, listed) if has_positions else listed
+
+    def _check_extended(self, function: Any) -> None:
+        if not self.constants.is_extended:
+            raise Refusal(why_refused(function))
+
+    def _combinations(self, items: Value, size: Value, /) -> Value:
+        self._check_extended(itertools.combinations)
+        count = self.library.number(size)
+        if count.op is not Op.LITERAL or not 1 <= count.data <= _LARGEST_COMBINATION:
+            raise Refusal(f"combinations needs a fixed size from 1 to {_LARGEST_COMBINATION}")
+        iteration = self.library.iteration(items)
+        if iteration.ordered:
+            rows = itertools.combinations(iteration.cases, count.data)
+            return values.container(Iterator, map(values.joint, rows), ordered=True)
+        if not (iteration.span or isinstance(items, Known)):
+            return Combinations(items, count.data)
+        # Python takes the positions of a list and the members of a sort in ascending order.
+        case = values.joint([iteration.cases[0].substituted({}) for _ in range(count.data)])
+        ascends = and_(*itertools.starmap(fo.less, itertools.pairwise(case.variables)))
+        return values.container(Iterator, [case.only_if(ascends)])
+
+    def _pairwise(self, items: Value, /) -> Value:
+        self._check_extended(itertools.pairwise)
+        sequence = replace(self.library.sequence(items), cls=list)
+        rest = self.library.lists.slice(sequence, fo.number(1), None)
+        return _rows(rest.length, [sequence, rest])
 
     def as_dict(self, pairs: Value | None = None, /) -> Container:
         if pairs is None:
@@ -164,13 +204,19 @@ class Functions:
     def length(self, items: Value, /) -> Value:
         if is_a(items, Iterator):
             raise Refusal("an iterator has no length; write sum(1 for ...)")
-        if self.library.is_list(items):
+        if self.library.may_be_list(items):
             return integer(self.library.sequence(items).length)
-        return integer(_size(self.library.collection(items)))
+        return integer(self._size(self.library.collection(items)))
+
+    def _size(self, items: Container) -> Term:
+        if items.span:
+            return items.span.length
+        cases = self.library.each_once(items)
+        return fo.add(*(logic.total(c.variables, c.condition, fo.number(1)) for c in cases))
 
     def _sum(self, items: Value, /, start: Value | None = None) -> Value:
         totals = []
-        for case in each_once(self.library.collection(items)):
+        for case in self.library.each_once(self.library.collection(items)):
             with self.execution.for_each(case):
                 weight = self.library.number(case.item)
             condition = case.condition
@@ -278,6 +324,10 @@ class Functions:
             numbers = range(start.data, stop.data, step.data)
             if len(numbers) <= LONGEST_RANGE:
                 return self.constants.lift(numbers)
+        if step is fo.number(-1) and self.constants.is_extended:
+            count = self.library.not_negative(logic.difference(start, stop))
+            down = values.tabulated(list, count, lambda n: integer(logic.difference(start, n)))
+            return values.as_container(down)
         if step is not fo.number(1):
             raise Refusal(f"a range with a step has at most {LONGEST_RANGE} fixed items; use an if")
         facts = self.execution.facts
@@ -288,13 +338,18 @@ class Functions:
             Case(variables, and_(not_(fo.less(n, start)), fo.less(n, stop)), integer(n))
             for n in variables or map(fo.number, span or ())
         )
+        if variables and self.constants.is_extended:
+            count = self.library.not_negative(logic.difference(stop, start))
+            return values.container(list, cases, span=Span(start, count))
         return values.container(list, cases, ordered=not variables)
 
     def _enumerate(self, items: Value, /, start: Value | None = None) -> Value:
         first = self.library.number(start) if start else fo.number(0)
         sequence = self.library.sequence(items)
-        numbers = (integer(fo.add(first, fo.number(n))) for n in range(len(sequence.items)))
-        return _rows(sequence.length, [tuple(numbers), sequence.items])
+        numbers = values.tabulated(
+            list, sequence.length, lambda n: integer(fo.add(first, n)), values.longest(sequence)
+        )
+        return _rows(sequence.length, [numbers, sequence])
 
     def _zip(self, first: Value, /, *others: Value, strict: Value = NONE) -> Value:
         columns = [self.library.sequence(column) for column in (first, *others)]
@@ -304,10 +359,14 @@ class Functions:
                 and_(self.library.truth(strict), not_(fo.equal(column.length, length)))
             )
             length = fo.if_(fo.less(column.length, length), column.length, length)
-        return _rows(length, [column.items for column in columns])
+        return _rows(length, columns)
 
     def _reversed(self, items: Value, /) -> Value:
         is_sequence = self.library.is_list(items) or is_a(items, tuple, list)
+        if is_sequence and self.library.as_list(items).span:
+            return replace(
+                values.as_container(backwards(self.library.sequence(items))), cls=Iterator
+            )
         if not (is_sequence and self.library.as_list(items).ordered):
             raise Refusal("reversed takes a list, tuple or range; write sorted(..., reverse=True)")
         return values.container(Iterator, self.library.as_list(items).cases[::-1], ordered=True)
@@ -361,6 +420,27 @@ class Functions:
             raise Mistake("q.choose cannot pick a class or a function; choose a name or an index")
         return iteration.element(item)
 
+    def unpacked(self, collection: Value, count: int) -> Sequence[Value]:
+        """Return the items of a list or a set. Any other count raises ValueError."""
+        execution, items = self.execution, self.library.as_list(collection)
+        if items.ordered or items.span:
+            sequence = from_cases(list, items)
+            execution.fail(not_(fo.equal(sequence.length, fo.number(count))))
+            return [sequence.at(fo.number(position)) for position in range(count)]
+        if count != 1 and not execution.may_change_state:
+            raise Refusal("these items have no fixed order; use min, max, all or any")
+
+        def has_at_least(least: int) -> Term:
+            rows = values.arrangements(items.cases, least)
+            return or_(*(logic.exists(row.variables, row.condition) for row in rows))
+
+        execution.fail(or_(not_(has_at_least(count)), has_at_least(count + 1)))
+        if not execution.may_change_state:
+            return [values.choice(map(_only_item, items.cases))]
+        # A proof for every order covers Python's order too.
+        row = self._choose(values.container(list, values.arrangements(items.cases, count)))
+        return row.items if isinstance(row, Product) else [values.NOTHING] * count
+
     def _is_message_type(self, argument: Value, /) -> Value:
         def is_type(option: Value) -> bool:
             if isinstance(option, Product) and option.cls is tuple:
@@ -384,12 +464,12 @@ class Functions:
                     )
             if len(kinds) > 1:
                 raise Refusal("q.majority takes members of one sort; count the others with len")
-            sizes = [_size(self.library.collection(Known(sort))) for sort in kinds]
-            return boolean(or_(*(_exceeds_half(_size(items), size) for size in sizes)))
+            sizes = [self._size(self.library.collection(Known(sort))) for sort in kinds]
+            return boolean(or_(*(_exceeds_half(self._size(items), size) for size in sizes)))
 
         def weighted() -> Value:
             cases = []
-            for case in each_once(items):
+            for case in self.library.each_once(items):
                 with self.execution.for_each(case):
                     cases.append(replace(case, item=self.library.subscript(weights, case.item)))
             every = self.execution.each(
@@ -427,6 +507,8 @@ _FUNCTIONS: Mapping[Any, Callable[..., Value]] = {
     sum: Functions._sum,
     tuple: Functions._tuple,
     zip: Functions._zip,
+    itertools.combinations: Functions._combinations,
+    itertools.pairwise: Functions._pairwise,
     dataclasses.replace: Functions._replace,
     choices.choose: Functions._choose,
     network.is_message_type: Functions._is_message_type,
@@ -436,6 +518,7 @@ _FUNCTIONS: Mapping[Any, Callable[..., Value]] = {
 }
 
 
+_LARGEST_COMBINATION = 4
 IGNORE_REPEATS = (all, any, set, frozenset, min, max)
 
 
@@ -473,7 +556,11 @@ def why_refused(function: Any) -> str:
 
 
 def is_known_as_refused(function: Any) -> bool:
-    return getattr(function, "__name__", "") in _REMEDIES and not is_users(function)
+    return (
+        getattr(function, "__name__", "") in _REMEDIES
+        and not is_users(function)
+        and function not in _FUNCTIONS
+    )
 
 
 def is_built_in(function: Any) -> bool:
@@ -515,6 +602,12 @@ def _merged_literals(cases: Sequence[Case]) -> Sequence[Case]:
     return [Case((variable,), is_listed, item)]
 
 
+def _only_item(case: Case) -> tuple[Term, Value]:
+    """Return whether a case has an item, and the item if it has exactly one."""
+    definitions = {v: logic.only_value(case.variables, case.condition, v) for v in case.variables}
+    return logic.exists(case.variables, case.condition), case.substituted(definitions).item
+
+
 def _sort_of(option: Value) -> type | None:
     is_member = isinstance(option, Atom) and isinstance(option.kind, SortType)
     return option.kind.sort if is_member else None  # type: ignore[attr-defined]
@@ -524,17 +617,16 @@ def _is_ordered(atom: Atom) -> bool:
     return atom.kind == INT or is_subclass(_sort_of(atom), OrderedSort)
 
 
-def _size(items: Container) -> Term:
-    return fo.add(*(logic.total(c.variables, c.condition, fo.number(1)) for c in each_once(items)))
-
-
 def _exceeds_half(part: Term, whole: Term) -> Term:
     return fo.less(whole, fo.multiply(fo.number(2), part))
 
 
-def _rows(length: Term, columns: Sequence[Sequence[Value]]) -> Container:
-    rows = tuple(Product(tuple, row) for row in zip(*columns, strict=False))
-    return replace(values.as_container(ListValue(list, length, rows)), cls=Iterator)
+def _rows(length: Term, columns: Sequence[ListValue]) -> Container:
+    def row(position: Term) -> Value:
+        return Product(tuple, tuple(column.at(position) for column in columns))
+
+    rows = values.tabulated(list, length, row, min(map(values.longest, columns)))
+    return replace(values.as_container(rows), cls=Iterator)
 
 
 def _may_tie(keyed: Container) -> bool:

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from quorate.spec import types
 from quorate.spec.compiler import layout, logic, values
-from quorate.spec.compiler.values import Atom, Container, Known, ListValue, Product, Refusal, Value
+from quorate.spec.compiler.values import Atom, Container, Known, Product, Refusal, Value
 from quorate.spec.types import (
     DictType,
     EnumType,
@@ -46,7 +46,9 @@ def type_of(value: Value, facts: Collection[Term]) -> Type:
             return EnumType((label,))
         case Product(cls, items):
             return _product(cls, [type_of(item, facts) for item in items])
-        case ListValue(cls, length, items):
+        case values.UnboundedList(cls, item=item):
+            return ListType(cls, type_of(item, facts))
+        case values.BoundedList(cls, length, items):
             return ListType(cls, of(items), int(min(len(items), logic.bounds(length, facts)[1])))
         case Container(cls, cases) if cls is dict:
             return DictType(of(case.item for case in cases), of(case.value for case in cases))
@@ -99,8 +101,10 @@ def _merged(first: Type, second: Type) -> Type:
             return DictType(joined(a.key, b.key), joined(a.value, b.value))
         case SetType() as own, SetType(item):
             return replace(own, item=joined(own.item, item))
-        case ListType(cls, item, int(longest)), ListType(_, other, int(other_longest)):
-            return ListType(cls, joined(item, other), max(longest, other_longest))
+        case ListType(cls, item, longest), ListType(_, other, other_longest):
+            most = max(math.inf if n is None else n for n in (longest, other_longest))
+            is_short = most <= layout.LONGEST_LIST
+            return ListType(cls, joined(item, other), int(most) if is_short else None)
         case (RecordType() | TupleType()) as left, (RecordType() | TupleType()) as right:
             (cls, ours), (_, theirs) = layout.fields_of(left), layout.fields_of(right)
             return _product(cls, map(joined, ours.values(), theirs.values()))

@@ -8,7 +8,8 @@ special.
 import dataclasses
 import itertools
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, TypeAlias, assert_never
@@ -45,6 +46,7 @@ from quorate.spec.types import (
     UnionType,
 )
 from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import is_listed, value_at
 from quorate.system.first_order.terms import FALSE, TRUE, Scalar, Symbol, Term, and_, if_, not_, or_
 from quorate.text import enumerated
 
@@ -89,32 +91,74 @@ def fields_of(type_: RecordType | TupleType) -> tuple[type, dict[str, Type]]:
 
 
 def is_mutable(type_: Type) -> bool:
-    return isinstance(type_, DictType | ListType) or (
-        isinstance(type_, SetType) and not type_.frozen
-    )
+    match type_:
+        case ListType(cls) | RecordType(cls):
+            return types.is_changeable(cls)
+        case SetType(frozen=frozen):
+            return not frozen
+    return isinstance(type_, DictType)
+
+
+def structured(type_: Type) -> Type:
+    """Return the type with each mutable dataclass as a record, and `tuple[X, ...]` as a list."""
+
+    def rewrite(part: Type) -> Type:
+        match part:
+            case OtherType(cls, arguments=[item]) if cls is tuple:
+                return ListType(tuple, structured(item))
+            case OtherType(cls, fields=fields) if fields:
+                return RecordType(cls, fields)
+        return part
+
+    return types.rewritten(type_, rewrite)
 
 
 def check_type(type_: Type) -> None:
     """Refuses types whose values the encoding cannot tell apart, or cannot keep from changing."""
     for part in types.parts(type_):
-        if isinstance(part, RecordType | TupleType) and any(map(is_mutable, types.parts(part))):
-            raise Refusal("a record or tuple cannot hold a set, dict or list; use a frozenset")
-        if isinstance(part, ListType):
-            _check_list(part)
+        match part:
+            case RecordType() | TupleType() if not is_mutable(part):
+                _check_immutable(part, "a frozen record or a tuple")
+            case ListType(cls, item):
+                _check_immutable(item, f"a {cls.__name__}")
+            case SetType(item) | DictType(item):
+                _check_immutable(item, "a set or a dict key")
         if any(_overlap(*pair) for pair in itertools.combinations(alternatives(part), 2)):
             raise Refusal("the options of this union overlap; put each in a dataclass of its own")
 
 
-def _check_list(type_: ListType) -> None:
-    name = type_.cls.__name__
-    if type_.longest is None or type_.longest > LONGEST_LIST:
-        raise Refusal(
-            f"a {name} needs a bound of up to {LONGEST_LIST}; use a set if order is irrelevant, "
-            f"or write Annotated[{name}[...], q.Length(3)] if 3 items are enough at every size "
-            "(adding a guard to keep it short would hide executions)"
-        )
-    if any(map(is_mutable, types.parts(type_.item))):
-        raise Refusal(f"a {name} cannot hold a set, dict or list; use a frozenset or a tuple")
+def _check_immutable(type_: Type, holder: str) -> None:
+    for part in filter(is_mutable, types.parts(type_)):
+        if isinstance(part, RecordType):
+            raise Refusal(
+                f"{holder} cannot hold the mutable {part.record.__name__}; write "
+                "@dataclass(frozen=True), or keep the records as the values of a dict"
+            )
+        raise Refusal(f"{holder} cannot hold a set, dict or list; use a frozenset or a tuple")
+
+
+def check_finite(type_: Type, *, has_symbols: bool) -> None:
+    """Refuse a type whose symbols would have infinitely many arguments. A constant with a value has
+    no symbols, so it may hold any ints."""
+    for part in types.parts(type_):
+        match part:
+            case ListType(cls) if not _is_short(part):
+                name = cls.__name__
+                raise Refusal(
+                    f"a {name} needs a bound of up to {LONGEST_LIST}; use a set if order is "
+                    f"irrelevant, or write Annotated[{name}[...], q.Length(3)] if 3 items are "
+                    "enough at every size (adding a guard to keep it short would hide executions)"
+                )
+            case SetType(key) | DictType(key) if has_symbols and IntType() in types.parts(key):
+                raise Refusal(
+                    "an int in a message, a set item or a dict key needs bounds; declare "
+                    f"{enumerated(_unbounded_fields(key) or ['it'])} as "
+                    "Annotated[int, q.Range(0, N)]"
+                )
+
+
+def _is_short(type_: ListType) -> bool:
+    return type_.longest is not None and type_.longest <= LONGEST_LIST
 
 
 def _overlap(first: Type, second: Type) -> bool:
@@ -141,7 +185,9 @@ def _classes(type_: Type) -> set[Any]:
         case EnumType(labels):
             return {*labels, *(int for label in labels if isinstance(label, int))}
         case SetType() | DictType() | ListType():
-            return {type(type_)}
+            return {type(type_), *([tuple] if getattr(type_, "cls", None) is tuple else [])}
+        case RecordType() | TupleType() if issubclass(fields_of(type_)[0], tuple):
+            return {tuple}
     return {type_}
 
 
@@ -167,6 +213,11 @@ def shapes(type_: Type, members: Literals) -> list[Case]:
         case [SetType(SortType(sort), frozen=True)] if len(members(sort)) <= LARGEST_INNER_SET:
             flags = tuple(Case((), fo.fresh(fo.Truth()), member) for member in members(sort))
             return [Case(tuple(f.condition for f in flags), TRUE, Container(frozenset, flags))]
+        case [ListType()]:
+            raise Refusal(
+                "a tuple in a message, a set item, a key or a property's parameter needs a fixed "
+                "length; use one message or item for each entry, or keep the messages in a list"
+            )
         case [_]:
             raise Refusal(
                 f"a set in an item or a key is a frozenset of a sort of up to {LARGEST_INNER_SET} "
@@ -208,10 +259,13 @@ def _option_has_type(value: Value, type_: Type) -> Term:
                 return and_(*map(has_type, items, fields.values()))
         case Container(cls), SetType(item, frozen) if cls is (frozenset if frozen else set):
             return values.for_all(value, lambda member: has_type(member, item))
-        case ListValue(cls, length), ListType(_, item, int(longest)) if cls is type_.cls:
-            cases = values.as_container(value).cases
-            typed = (fo.implies(case.condition, has_type(case.item, item)) for case in cases)
-            return and_(logic.within(length, fo.Numbers(None, longest)), *typed)
+        case ListValue(cls, length), ListType(_, item, longest) if cls is type_.cls:
+            typed = values.for_all(values.as_container(value), lambda part: has_type(part, item))
+            return and_(logic.within(length, fo.Numbers(None, longest)), typed)
+        case Product(cls, items), ListType() if cls is tuple:
+            return _option_has_type(values.list_of(tuple, items), type_)
+        case ListValue(cls), TupleType() if cls is tuple:
+            raise Refusal(values.VARYING_TUPLE)
         case Container(cls, cases), DictType(key, item) if cls is dict:
             conditions = []
             for position, case in enumerate(cases):
@@ -244,6 +298,42 @@ def _built(cls: type, items: list[Any]) -> Any:
     return cls(**dict(zip(types.field_names(cls), items, strict=True)))
 
 
+def _scalars(item: Value, value: Any, members: Members) -> Iterator[Scalar]:
+    """Yield the values of a shape's variables, or raise `LookupError` if the value does not fit."""
+    match item:
+        case Atom(term, kind):
+            is_none = value is None and isinstance(term.domain, fo.Maybe)
+            if not (is_none or types.has_type(value, kind, members)):
+                raise LookupError
+            yield _encoded(value, kind)
+        case Product(cls, parts) if type(value) is cls and len(_items_of(value)) == len(parts):
+            for part, inner in zip(parts, _items_of(value), strict=True):
+                yield from _scalars(part, inner, members)
+        case Container(_, flags) if isinstance(value, frozenset):
+            yield from (concrete(flag.item, {}, members) in value for flag in flags)
+        case _ if item is not NONE or value is not None:
+            raise LookupError
+
+
+def _items_of(record: Any) -> tuple[Any, ...]:
+    if isinstance(record, tuple):
+        return record
+    return tuple(getattr(record, name) for name in types.field_names(type(record)))
+
+
+def _encoded(value: Any, kind: Kind) -> Any:
+    if value is not None and isinstance(kind, SortType):
+        return value.index
+    if value is not None and isinstance(kind, EnumType):
+        return next(term.data for term, label in values.labelled(kind) if label == value)
+    return value
+
+
+def _put(tables: Tables, symbol: Symbol, row: Row, value: Scalar) -> None:
+    if is_listed(symbol, value):
+        tables.setdefault(symbol, {})[row] = value
+
+
 def _decoded(value: Any, kind: Kind, members: Members) -> Any:
     if value is not None and isinstance(kind, SortType):
         return members[kind.sort][value]
@@ -265,6 +355,9 @@ class Position:
 
     def only_if(self, condition: str) -> "Position":
         return replace(self, conditions=(*self.conditions, condition))
+
+    def symbol(self, name: str, result: fo.Domain) -> Symbol:
+        return Symbol(name, self.arguments, result, any(map(fo.is_infinite, self.arguments)))
 
     def reading(self, text: str, otherwise: str) -> str:
         """A Python expression that gives a symbol's value even where it is absent."""
@@ -318,23 +411,18 @@ class ScalarLayout(Layout):
 
     def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
         term = values.convert(value, self.kind, self.symbol.result)[1]
-        return {self.symbol: if_(present, term, logic.default(self.symbol.result))}
+        return {self.symbol: if_(present, term, fo.default(self.symbol.result))}
 
     def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
-        is_default = fo.equal(self.symbol(*keys), logic.default(self.symbol.result))
+        is_default = fo.equal(self.symbol(*keys), fo.default(self.symbol.result))
         return fo.equal(present, not_(is_default)) if self.is_wrapped else or_(present, is_default)
 
     def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
-        if value is ABSENT:
-            value = logic.default(self.symbol.result).data
-        elif value is not None and isinstance(self.kind, SortType):
-            value = value.index
-        elif value is not None and isinstance(self.kind, EnumType):
-            value = next(term.data for term, label in values.labelled(self.kind) if label == value)
-        tables.setdefault(self.symbol, {})[row] = value
+        absent = fo.default(self.symbol.result).data
+        _put(tables, self.symbol, row, absent if value is ABSENT else _encoded(value, self.kind))
 
     def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
-        return _decoded(tables[self.symbol][row], self.kind, members)
+        return _decoded(value_at(tables, self.symbol, row), self.kind, members)
 
 
 @dataclass
@@ -365,11 +453,8 @@ class ProductLayout(Layout):
         return and_(*(part.is_canonical(keys, present) for part in self.fields.values()))
 
     def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
-        for position, (name, part) in enumerate(self.fields.items()):
-            if value is ABSENT:
-                item = ABSENT
-            else:
-                item = value[position] if self.cls is tuple else getattr(value, name)
+        for position, part in enumerate(self.fields.values()):
+            item = ABSENT if value is ABSENT else _items_of(value)[position]
             part.encode(item, row, tables, members)
 
     def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
@@ -377,8 +462,15 @@ class ProductLayout(Layout):
         return self.cls and _built(self.cls, items)
 
 
+def _list_in(value: Value, cls: type) -> ListValue:
+    """Return the branches of a value that are lists of this class, merged into one."""
+    sequences = ((c, values.as_sequence(part)) for c, part in values.branches(value))
+    merged = values.choice((c, part) for c, part in sequences if part and part.cls is cls)
+    return merged if isinstance(merged, ListValue) else values.list_of(cls, ())
+
+
 @dataclass
-class ListLayout(Layout):
+class BoundedListLayout(Layout):
     """The `length`, and a layout for each position up to the bound."""
 
     cls: type
@@ -391,17 +483,15 @@ class ListLayout(Layout):
 
     def read(self, keys: tuple[Term, ...]) -> Value:
         items = tuple(part.read(keys) for part in self.items)
-        return ListValue(self.cls, self.length.symbol(*keys), items)
+        return values.BoundedList(self.cls, self.length.symbol(*keys), items)
 
     def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
-        lists = (part for _, part in values.branches(value) if isinstance(part, ListValue))
-        empty = ListValue(self.cls, fo.number(0), ())
-        own = next((part for part in lists if part.cls is self.cls), empty)
-        terms = self.length.write(values.integer(own.length), present, lacking)
+        sequence = _list_in(value, self.cls)
+        terms = self.length.write(values.integer(sequence.length), present, lacking)
         for n, part in enumerate(self.items):
-            if n < len(own.items):
-                has = and_(present, fo.less(fo.number(n), own.length))
-                terms |= part.write(own.items[n], has, lacking)
+            if n < values.longest(sequence):
+                has = and_(present, fo.less(fo.number(n), sequence.length))
+                terms |= part.write(sequence.at(fo.number(n)), has, lacking)
             else:
                 terms |= part.write(values.NOTHING, FALSE, lacking)
         return terms
@@ -426,6 +516,45 @@ class ListLayout(Layout):
 
 
 @dataclass
+class UnboundedListLayout(Layout):
+    """The `length`, and a layout whose symbols take the position as one more argument."""
+
+    cls: type
+    length: ScalarLayout
+    item: Layout
+
+    def spellings(self) -> dict[Symbol, str]:
+        return self.length.spellings() | self.item.spellings()
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        length = self.length.symbol(*keys)
+        return values.tabulated(self.cls, length, lambda n: self.item.read((*keys, n)))
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        sequence = _list_in(value, self.cls)
+        position = fo.variable(f"${len(self.length.symbol.arguments)}", fo.POSITIONS)
+        has = and_(present, logic.given(fo.less(position, sequence.length), ()))
+        terms = self.length.write(values.integer(sequence.length), present, lacking)
+        return terms | self.item.write(sequence.at(position), has, lacking)
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        position = fo.fresh(fo.POSITIONS)
+        has = fo.less(position, self.length.symbol(*keys))
+        items = logic.forall((position,), self.item.is_canonical((*keys, position), has))
+        return and_(self.length.is_canonical(keys, present), items)
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        items = [] if value is ABSENT else value
+        self.length.encode(len(items), row, tables, members)
+        for position, item in enumerate(items):
+            self.item.encode(item, (*row, position), tables, members)
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        positions = range(self.length.decode(row, tables, members))
+        return self.cls(self.item.decode((*row, n), tables, members) for n in positions)
+
+
+@dataclass
 class UnionLayout(Layout):
     """The `tag` says which option it is; each option has its value of the tag."""
 
@@ -443,7 +572,7 @@ class UnionLayout(Layout):
 
     def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
         terms: dict[Symbol, Term] = {}
-        tag = default = logic.default(self.tag.result)
+        tag = default = fo.default(self.tag.result)
         for literal, type_, part in self.options:
             chosen = [pair for pair in values.options(value) if _is_option(pair[1], type_)]
             is_chosen = and_(present, or_(*(condition for condition, _ in chosen)))
@@ -454,21 +583,22 @@ class UnionLayout(Layout):
     def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
         tag = self.tag(*keys)
         return and_(
-            or_(present, fo.equal(tag, logic.default(tag.domain))),
+            or_(present, fo.equal(tag, fo.default(tag.domain))),
             *(p.is_canonical(keys, and_(present, fo.equal(tag, t))) for t, _, p in self.options),
         )
 
     def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
-        tags = tables.setdefault(self.tag, {})
-        tags[row] = logic.default(self.tag.result).data
+        _put(tables, self.tag, row, fo.default(self.tag.result).data)
         for literal, type_, part in self.options:
             is_chosen = types.has_type(value, type_, members)
             part.encode(value if is_chosen else ABSENT, row, tables, members)
             if is_chosen:
-                tags[row] = literal.data
+                _put(tables, self.tag, row, literal.data)
 
     def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
-        part = next(part for t, _, part in self.options if t.data == tables[self.tag][row])
+        part = next(
+            part for t, _, part in self.options if t.data == value_at(tables, self.tag, row)
+        )
         return part.decode(row, tables, members)
 
 
@@ -479,7 +609,7 @@ def _is_option(option: Value, type_: Type) -> bool:
             return cls is fields_of(type_)[0] and len(items) == len(fields_of(type_)[1])
         case Container(cls), SetType() | DictType():
             return (cls is dict) == isinstance(type_, DictType)
-        case ListValue(cls), ListType():
+        case ListValue(cls) | Product(cls), ListType():
             return cls is type_.cls
     return _option_has_type(option, type_) is not FALSE
 
@@ -518,6 +648,31 @@ class Table:
                 for row in itertools.product(*(fo.values(v.domain, sizes) for v in variables))
             ]
         return self._items[key]  # type: ignore[no-any-return]
+
+    def items_to_encode(
+        self, present: Iterable[Any], members: Members
+    ) -> Iterator[tuple[Row, Any]]:
+        """Yield all possible items with their rows, or in a sparse table those present."""
+        if not (self.relation and self.relation.is_sparse):
+            yield from self.items(members)
+            return
+        for item in present:
+            with suppress(LookupError):
+                yield tuple(_scalars(self.shape.item, item, members)), item
+
+    def present_items(
+        self, row: Row, tables: fo.Interpretation, members: Members
+    ) -> Iterator[tuple[Row, Any]]:
+        relation = self.relation
+        if not (relation and relation.is_sparse):
+            every = self.items(members)
+            yield from (pair for pair in every if not relation or tables[relation][row + pair[0]])
+            return
+        for arguments, has in tables[relation].items():
+            if has and arguments[: self.depth] == row:
+                key = arguments[self.depth :]
+                scalars = dict(zip(self.shape.variables, key, strict=True))
+                yield key, concrete(self.shape.item, scalars, members)
 
 
 @dataclass
@@ -572,11 +727,12 @@ class ContainerLayout(Layout):
         return and_(*conditions)
 
     def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        present = () if value is ABSENT else value
         for table in self.tables:
-            for key, item in table.items(members):
-                has = value is not ABSENT and item in value
+            for key, item in table.items_to_encode(present, members):
+                has = item in present
                 if table.relation:
-                    tables.setdefault(table.relation, {})[row + key] = has
+                    _put(tables, table.relation, row + key, has)
                 if self.cls is dict:
                     table.value.encode(value[item] if has else ABSENT, row + key, tables, members)
 
@@ -585,8 +741,7 @@ class ContainerLayout(Layout):
             {
                 item: table.value.decode(row + key, tables, members)
                 for table in self.tables
-                for key, item in table.items(members)
-                if not table.relation or tables[table.relation][row + key]
+                for key, item in table.present_items(row, tables, members)
             }
         )
 
@@ -597,10 +752,10 @@ def layout_of(type_: Type, at: Position, is_total: IsTotal) -> Layout:
         is_wrapped = bool(at.conditions) and isinstance(domain, fo.Members)
         result = fo.Maybe(domain) if is_wrapped and isinstance(domain, fo.Members) else domain
         absent = values.spelling(
-            _decoded(logic.default(result).data, kind, {}) if at.conditions else 0
+            _decoded(fo.default(result).data, kind, {}) if at.conditions else 0
         )
         text = at.reading(at.text, absent.replace("{", "{{").replace("}", "}}"))
-        return ScalarLayout(Symbol(at.name, at.arguments, result), kind, text, is_wrapped)
+        return ScalarLayout(at.symbol(at.name, result), kind, text, is_wrapped)
     first, *others = alternatives(type_)
     if others:
         return _union_layout([first, *others], at, is_total)
@@ -618,31 +773,43 @@ def layout_of(type_: Type, at: Position, is_total: IsTotal) -> Layout:
             return ContainerLayout(frozenset if frozen else set, _tables(item, None, at, is_total))
         case DictType(key, value):
             return ContainerLayout(dict, _tables(key, value, at, is_total))
-        case ListType(cls, item, int(longest)):
-            return _list_layout(cls, item, longest, at, is_total)
+        case ListType():
+            return _list_layout(first, at, is_total)
         case _:
             return ProductLayout(None, {})
 
 
-def _list_layout(cls: type, item: Type, longest: int, at: Position, is_total: IsTotal) -> Layout:
-    symbol = Symbol(f"{at.name}.length", at.arguments, fo.Numbers(0, longest))
+def _list_layout(type_: ListType, at: Position, is_total: IsTotal) -> Layout:
+    symbol = at.symbol(f"{at.name}.length", fo.Numbers(0, type_.longest))
     length = ScalarLayout(symbol, INT, at.reading(f"len({at.text})", "0"), is_wrapped=False)
-    positions = (
-        replace(at.only_if(f"len({at.text}) > {n}"), name=f"{at.name}.{n}", text=f"{at.text}[{n}]")
-        for n in range(longest)
+    if _is_short(type_):
+        positions = (
+            replace(
+                at.only_if(f"len({at.text}) > {n}"), name=f"{at.name}.{n}", text=f"{at.text}[{n}]"
+            )
+            for n in range(type_.longest or 0)
+        )
+        items = [layout_of(type_.item, position, is_total) for position in positions]
+        return BoundedListLayout(type_.cls, length, items)
+    index = f"{{{len(at.arguments)}}}"
+    inner = replace(
+        at.only_if(f"0 <= {index} < len({at.text})"),
+        name=f"{at.name}.item",
+        text=f"{at.text}[{index}]",
+        arguments=(*at.arguments, fo.POSITIONS),
     )
-    return ListLayout(cls, length, [layout_of(item, own, is_total) for own in positions])
+    return UnboundedListLayout(type_.cls, length, layout_of(type_.item, inner, is_total))
 
 
 def _union_layout(options: list[Type], at: Position, is_total: IsTotal) -> Layout:
     if options[1:] == [NoneType()]:
-        tag = Symbol(f"{at.name}.is_set", at.arguments, fo.Truth())
+        tag = at.symbol(f"{at.name}.is_set", fo.Truth())
         is_set = f"{at.text} is not None"
         some, none = (layout_of(option, at.only_if(is_set), is_total) for option in options)
         both = [(TRUE, options[0], some), (FALSE, options[1], none)]
         return UnionLayout(tag, at.reading(f"({is_set})", "False"), both)
     names = _unique([_type_name(option) for option in options])
-    tag = Symbol(f"{at.name}.type", at.arguments, fo.Labels(tuple(names)))
+    tag = at.symbol(f"{at.name}.type", fo.Labels(tuple(names)))
     text, layouts = f"type({at.text}).__name__", []
     for name, option in zip(names, options, strict=True):
         inner = replace(at.only_if(f"{text} == {name!r}"), name=f"{at.name}.{name}")
@@ -681,27 +848,22 @@ def _unbounded_fields(type_: Type) -> list[str]:
 
 
 def _tables(key: Type, value: Type | None, at: Position, is_total: IsTotal) -> list[Table]:
-    if fields := _unbounded_fields(key):
-        raise Refusal(
-            f"an int in a message, a set item or a dict key needs bounds; declare "
-            f"{enumerated(fields)} as Annotated[int, q.Range(0, N)]"
-        )
     cases, tables = shapes(key, at.members), []
     classes = [
         case.item.cls.__name__ if isinstance(case.item, Product) else "item" for case in cases
     ]
     for shape, suffix in zip(cases, _unique(classes), strict=True):
-        values.check_bounded(shape)
         name = f"{at.name}.{suffix}" if len(cases) > 1 else at.name
         arguments = (*at.arguments, *(variable.domain for variable in shape.variables))
         item = _item_text(shape.item, itertools.count(len(at.arguments)))
         # Nested dicts share a name, so the depth tells their relations apart.
         has = name if value is None else f"{name}.has{at.text.count('[') or ''}"
-        is_full = value is not None and is_total(has)
+        is_finite = not any(fo.is_infinite(variable.domain) for variable in shape.variables)
+        is_full = value is not None and is_finite and is_total(has)
         inner = replace(at, name=name, text=f"{at.text}[{item}]", arguments=arguments)
         inner = inner if is_full else inner.only_if(f"{item} in {at.text}")
         text = at.reading(f"({item} in {at.text})", "False")
-        relation = None if is_full else Symbol(has, arguments, fo.Truth())
+        relation = None if is_full else inner.symbol(has, fo.Truth())
         layout = layout_of(value or NoneType(), inner, is_total)
         tables.append(Table(has, shape, len(at.arguments), relation, text, layout))
     return tables

@@ -26,12 +26,14 @@ from quorate.spec.compiler.values import (
     SETS,
     Atom,
     Case,
+    Combinations,
     Container,
     Known,
     ListValue,
     Mistake,
     Product,
     Refusal,
+    Span,
     Value,
     as_number,
     boolean,
@@ -70,6 +72,7 @@ class Iteration:
     distinct: bool = False
     sources: Sequence[Reference] = ()
     element: Callable[[Value], Value] = lambda item: item
+    span: Span | None = None
 
 
 class Library:
@@ -117,6 +120,10 @@ class Library:
         number = self.execution.each(value, as_number, refusal, _as_integer)
         return number.term if isinstance(number, Atom) else fo.number(0)
 
+    def not_negative(self, number: Term) -> Term:
+        zero = fo.number(0)
+        return fo.if_(self.execution.simplified(fo.less(number, zero)), zero, number)
+
     # Collections
 
     def collection(self, value: Value) -> Container:
@@ -142,22 +149,52 @@ class Library:
                     )
             return None
 
+        if isinstance(value, Combinations):
+            raise Refusal(
+                "these combinations have no fixed order; use them directly in all(...) or "
+                "any(...), or combine the members of a sort"
+            )
         refusal = "this is not a collection; write a sort, a set, a dict, a tuple or a range"
         result = self.execution.each(self.resolved(value), _is_iterable, refusal, items)
         if isinstance(result, Container):
             return result
         parts = [(c, part) for c, part in values.branches(result) if isinstance(part, Container)]
-        return values.container(list, (case.only_if(c) for c, p in parts for case in each_once(p)))
+        return values.container(
+            list, (case.only_if(c) for c, p in parts for case in self.each_once(p))
+        )
+
+    def each_once(self, items: Container) -> list[Case]:
+        """Cases with fresh variables that have each item as often as a loop gets it."""
+        cases = (
+            values.distinct(items) if items.cls is set else (c.substituted({}) for c in items.cases)
+        )
+        return [*map(self._bounded, cases)]
+
+    def _bounded(self, case: Case) -> Case:
+        if not self.constants.is_extended and any(fo.is_infinite(v.domain) for v in case.variables):
+            raise Refusal("these items or keys are unbounded ints; bound them with q.Range")
+        return case
 
     def new_list(self, items: Container) -> Value:
         """Creates a list of the items. It can be changed and stored only in a spec with list types;
         other specs get simpler terms."""
-        return from_cases(list, items) if self.constants.has_lists and items.ordered else items
+        has_positions = items.ordered or items.span
+        return from_cases(list, items) if self.constants.has_lists and has_positions else items
 
     def sequence(self, items: Value) -> ListValue:
         """The items that a loop would get, by their positions."""
         content = self.resolved(items)
+        if isinstance(content, values.Choice) and self.may_be_list(content):
+            content = self.execution.each(content, values.as_sequence, "", _as_list)
         return content if isinstance(content, ListValue) else from_cases(list, self.as_list(items))
+
+    def may_be_list(self, value: Value) -> bool:
+        """Whether the value is a list, or in an extended compilation one of several, or None."""
+        if not self.constants.is_extended:
+            return self.is_list(value)
+        options = [option for _, option in values.options(value) if option is not NONE]
+        is_sequence = (self.is_list(option) or is_a(option, tuple) for option in options)
+        return any(map(self.is_list, options)) and all(is_sequence)
 
     def is_list(self, option: Value) -> bool:
         return isinstance(self.execution.peek(option), ListValue)
@@ -176,13 +213,15 @@ class Library:
             return replace(self.iteration(dictionary, may_repeat), element=element)
         items = self.collection(value)
         for case in items.cases:
-            immutable(values.check_bounded(case).item)
-        cases = [case.substituted({}) for case in items.cases] if may_repeat else each_once(items)
+            immutable(self._bounded(case).item)
+        cases = (
+            [case.substituted({}) for case in items.cases] if may_repeat else self.each_once(items)
+        )
         parts = [part for _, part in values.branches(value)]
         parts = [part.dictionary if isinstance(part, View) else part for part in parts]
         sources = [part for part in parts if isinstance(part, Reference)]
         distinct = items.cls is set or isinstance(value, Sorted)
-        return Iteration(cases, items.ordered, distinct, sources)
+        return Iteration(cases, items.ordered, distinct, sources, span=items.span)
 
     def unrolled(self, value: Value) -> Iteration | None:
         """One case for each item, in order, if it is an ordered sort of fixed size or `sorted`."""
@@ -299,6 +338,16 @@ class Library:
                 return copied(left.with_cases(left.cases + right.cases))
             case ListValue(cls), ast.Add(), ListValue() if cls is right.cls:
                 return self.lists.joined(left, right)
+            case (ListValue(cls), ast.Add(), Product()) | (
+                Product(),
+                ast.Add(),
+                ListValue(cls),
+            ) if cls is tuple:
+                return replace(self.lists.joined(_as_list(left), _as_list(right)), cls=tuple)
+            case values.BoundedList(cls, length, [item]), ast.Mult(), Atom() if (
+                self.constants.is_extended and length is fo.number(1)
+            ):
+                return values.tabulated(cls, self.not_negative(self.number(right)), lambda _: item)
             case Product(), ast.Add(), Product():
                 return immutable(Product(tuple, left.items + right.items))
             case Atom(p, kind), ast.BitAnd() | ast.BitOr() | ast.BitXor(), Atom(q):
@@ -328,8 +377,8 @@ class Library:
                 return self._position(option.items, key)
             if self.is_list(option):
                 return self.lists.item(option, self.number(key))
-            if isinstance(option, Container) and option.cls is list:
-                return self._position(fixed_items(option), key)
+            if is_a(self.execution.peek(option), list):
+                return self._position(fixed_items(self.content(option)), key)
             present, value = self.entry_of(option, key)
             self.execution.fail(not_(self.constants.folded(present)))
             return value
@@ -364,8 +413,8 @@ class Library:
 
     def as_list(self, items: Value, /) -> Container:
         collection = self.collection(items)
-        cases = (replace(case, item=immutable(case.item)) for case in each_once(collection))
-        return values.container(list, cases, collection.ordered)
+        cases = (replace(case, item=immutable(case.item)) for case in self.each_once(collection))
+        return values.container(list, cases, collection.ordered, collection.span)
 
     def class_of(self, option: Value) -> type:
         match self.execution.peek(option):
@@ -389,17 +438,16 @@ SET_OPERATORS = {
 }
 
 
-def fields(option: Value) -> dict[str, Value]:
-    """The fields of a record by name; empty for any other value."""
-    if not isinstance(option, Product) or option.cls is tuple:
-        return {}
-    return dict(zip(types.field_names(option.cls), option.items, strict=True))
-
-
 def unpacked(option: Value, count: int) -> tuple[Value, ...]:
     if not (isinstance(option, Product) and is_a(option, tuple) and len(option.items) == count):
         raise Refusal(f"this is not a tuple of {count} items; write one name for each item")
     return option.items
+
+
+def _as_list(option: Value) -> ListValue:
+    sequence = values.as_sequence(immutable(option) if isinstance(option, Product) else option)
+    assert sequence is not None
+    return replace(sequence, cls=list)
 
 
 def _as_integer(option: Value) -> Value:
@@ -424,12 +472,6 @@ def _is_iterable(option: Value) -> bool:
     if isinstance(option, Known):
         return is_subclass(option.value, Sort) or is_subclass(option.value, enum.Enum)
     return isinstance(option, Container | ListValue) or is_a(option, tuple)
-
-
-def each_once(items: Container) -> list[Case]:
-    """Cases with fresh variables that have each item as often as a loop gets it."""
-    cases = values.distinct(items) if items.cls is set else (c.substituted({}) for c in items.cases)
-    return [*map(values.check_bounded, cases)]
 
 
 def fixed_items(items: Container) -> tuple[Value, ...]:

@@ -27,33 +27,18 @@ class _Walk(dict[Term, _Result]):
         return result
 
 
-def default(domain: Domain) -> Term:
-    """The value that stands in where there is none."""
-    match domain:
-        case fo.Truth():
-            return FALSE
-        case fo.Labels(names):
-            return fo.literal(names[0], domain)
-        case fo.Numbers(low, high):
-            return fo.number(min(high or 0, 0) if low is None else low)
-        case fo.Members():
-            return fo.literal(0, domain)
-        case fo.Maybe():
-            return fo.literal(None, domain)
-
-
 @fo.memoized
 def is_none(term: Term) -> Term:
     if not isinstance(term.domain, fo.Maybe):
         return FALSE
-    return fo.equal(term, default(term.domain))
+    return fo.equal(term, fo.default(term.domain))
 
 
 def unwrapped(term: Term) -> Term:
     """The value in a `Maybe`, for places where nothing depends on the result for None."""
     if not isinstance(term.domain, fo.Maybe):
         return term
-    return fo.or_else(term, default(term.domain.inner))
+    return fo.or_else(term, fo.default(term.domain.inner))
 
 
 def is_unwrapped_member(term: Term) -> bool:
@@ -292,7 +277,27 @@ def extreme(op: Op, variables: Variables, condition: Term, value: Term) -> Term:
     """MIN or MAX of the value where the condition holds; None if it never does."""
     variables, condition, definitions = solved(variables, condition)
     result = wrapped(fo.substituted(value, definitions))
-    result = if_(condition, result, default(result.domain))
+    result = if_(condition, result, fo.default(result.domain))
     for variable in reversed(variables):
         result = fo.bind(op, variable, result)
     return result
+
+
+def only_value(variables: Variables, condition: Term, term: Term) -> Term:
+    """The value of a term, if exactly one choice of the variables satisfies the condition."""
+    domain = term.domain
+    inner = domain.inner if isinstance(domain, fo.Maybe) else domain
+    if isinstance(inner, fo.Members | fo.Numbers):
+        least = extreme(Op.MIN, variables, condition, term)
+        return unwrapped(least) if inner is domain else least
+    result, *others = (fo.literal(value, domain) for value in fo.values(domain, {}))
+    for other in others:
+        result = if_(exists(variables, and_(condition, fo.equal(term, other))), other, result)
+    return result
+
+
+def never_before(counter: Term, condition: Term) -> Term:
+    """A formula saying that no lower value of the variable `counter` satisfies the condition."""
+    earlier = fo.fresh(counter.domain)
+    holds = fo.substituted(condition, {counter: earlier})
+    return forall((earlier,), not_(and_(fo.less(earlier, counter), holds)))

@@ -2,14 +2,18 @@
 
 The body is run once, for any item. If the log shows that no iteration can see what another one
 does, its writes are then made for all items at once. That is so for a variable if each iteration
-has its own cells of it, or if nothing reads it and its writes commute.
+has its own cells of it, or if nothing reads it and its writes commute. Each field of a record
+counts as a variable of its own.
+
+A loop over an unbounded list is compiled in the same way, or else as a search for the first item at
+which the loop ends.
 """
 
 import ast
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from quorate.spec.compiler import values
+from quorate.spec.compiler import logic, values
 from quorate.spec.compiler.execution import (
     REPLACING,
     Change,
@@ -18,9 +22,11 @@ from quorate.spec.compiler.execution import (
     Reference,
     Root,
     Write,
+    field_in,
     immutable,
 )
 from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value
+from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import TRUE, Term
 
 
@@ -43,6 +49,9 @@ Accesses = list[tuple[Case, Read | Write]]
 _OWN_CELLS = (
     "change only cells indexed by the loop variable and read the others before the loop, "
     "or use +=, add, any, all, min or max"
+)
+_WHOLE_LISTS = (
+    "use extend, a slice, all, any, min or max, or handle one item in each step of the action"
 )
 
 
@@ -68,8 +77,9 @@ class UnorderedLoop:
         if exits and execution.requires > requires:
             raise DependsOnOrder(self.node, "which require is reached", "write it with all or any")
         unknown = set()
-        for root in dict.fromkeys(write.root for _, write in writes):
-            own = [(case, access) for case, access in accesses if access.root is root]
+        for written in {(w.root, *map(field_in, w.keys)): w for _, w in writes}.values():
+            root = written.root
+            own = [(case, access) for case, access in accesses if _may_overlap(access, written)]
             if root in self.assigned:
                 own = [(case, access) for case, access in own if isinstance(access, Write)]
             if exits:
@@ -87,6 +97,29 @@ class UnorderedLoop:
                 execution.write(replace(write, variables=variables, condition=condition))
         for root in unknown:
             execution.write(Write(root, (), Change.ASSIGN, FromAnyIteration(self.node)))
+
+    def search(self, execution: Execution, body: Callable[[Case], None]) -> None:
+        """Run a loop over positions in which only the iteration that leaves it has an effect."""
+        (case,), choices = self.cases, execution.choices
+        (counter,) = case.variables
+        with execution.trial():
+            writes = [a for _, a in self._accesses(execution, body) if isinstance(a, Write)]
+        exits = [logic.exists(w.variables, w.condition) for w in writes if w.root in self.exits]
+        leaves = fo.or_(*exits)
+        if execution.choices > choices:
+            raise DependsOnOrder(self.node, "q.choose", "make the choice before the loop")
+        for write in writes:
+            happens = logic.exists(write.variables, write.condition)
+            if not logic.is_valid(fo.implies(happens, leaves)):
+                if write.root not in self.assigned:
+                    raise DependsOnOrder(self.node, write.root.name, _WHOLE_LISTS)
+                execution.write(Write(write.root, (), Change.ASSIGN, FromAnyIteration(self.node)))
+        goes_on = fo.and_(logic.never_before(counter, leaves), fo.not_(leaves))
+        replace(self, cases=[case.only_if(goes_on)])._accesses(execution, body)
+        first = logic.unwrapped(logic.extreme(fo.Op.MIN, (counter,), leaves, counter))
+        last = case.substituted({counter: first})
+        is_found = fo.and_(logic.exists((counter,), leaves), last.condition)
+        execution.branch(is_found, lambda: body(last))
 
     def _accesses(self, execution: Execution, body: Callable[[Case], None]) -> Accesses:
         """The body's accesses to what exists before the loop. Only the reads stay in the log."""
@@ -113,6 +146,11 @@ class UnorderedLoop:
             return self.distinct and bool(set.intersection(*positions))
         places = [set(_places(Product(tuple, keys), ())) for _, keys in cells]
         return {term for term, _ in set.intersection(*places)} >= set(cells[0][0].variables)
+
+
+def _may_overlap(access: Read | Write | Reference, write: Write) -> bool:
+    pairs = zip(map(field_in, access.keys), map(field_in, write.keys), strict=False)
+    return access.root is write.root and all(a == b for a, b in pairs if a and b)
 
 
 def _cell(access: Read | Write) -> tuple[Value, ...]:
@@ -183,7 +221,9 @@ def _check_not_iterated(write: Write, sources: Sequence[Reference], item: Value)
     """Refuses a write that may resize the set or dict being iterated, as Python raises there."""
     for source in sources:
         depth = len(source.keys)
-        if write.root is not source.root or len(write.keys) != depth + (write.change in REPLACING):
+        if not _may_overlap(source, write) or len(write.keys) != depth + (
+            write.change in REPLACING
+        ):
             continue
         keeps_keys = write.change is Change.ASSIGN and write.keys[depth] is item
         if not keeps_keys:

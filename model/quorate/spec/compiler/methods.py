@@ -19,16 +19,17 @@ from quorate.spec.compiler.library import (
     combined,
     copied,
 )
-from quorate.spec.compiler.lists import list_of
 from quorate.spec.compiler.values import (
     NONE,
     SETS,
     Container,
     ListValue,
+    Product,
     Refusal,
     Value,
     boolean,
     is_a,
+    list_of,
 )
 from quorate.system.first_order.terms import FALSE, not_
 
@@ -38,6 +39,7 @@ _REMEDIES = {
     "sort": "assign sorted(...)",
     "reverse": "assign list(reversed(...))",
 }
+_LAZY = "an iterator may read what this changes; write [...] around it"
 
 
 class Methods:
@@ -51,12 +53,23 @@ class Methods:
         content = self.execution.peek(target)
         assert isinstance(content, Container | ListValue)
         result: Value | None = None
-        if isinstance(content, ListValue):
+        is_adding = name in ("append", "extend") and len(arguments) == 1
+        if (
+            is_adding
+            and self.library.constants.is_extended
+            and self.execution.is_collecting(target)
+        ):
+            result = self._collect(
+                target, Product(tuple, (*arguments,)) if name == "append" else arguments[0]
+            )
+        elif isinstance(content, ListValue):
             result = self._list_method(self.execution.named(target), content.cls, name, arguments)
         elif name == "count" and len(arguments) == 1 and content.cls is list:
             wanted = immutable(arguments[0])
             result = self.functions.length(
-                values.filtered(content, lambda item: values.equal(item, wanted))
+                values.filtered(
+                    self.library.content(target), lambda item: values.equal(item, wanted)
+                )
             )
         elif name == "copy" and not arguments and content.cls in (dict, *SETS):
             result = copied(self.library.content(target))
@@ -71,6 +84,13 @@ class Methods:
             raise Refusal(f"{content.cls.__name__}.{name} is not compiled in this form; {advice}")
         return result
 
+    def _collect(self, target: Value, items: Value) -> Value:
+        """Add to a local list and forget its positions, which depend on a loop's order."""
+        if is_a(items, Iterator):
+            raise Refusal(_LAZY)
+        self.execution.change(target, Change.ADD, self.library.as_list(items))
+        return NONE
+
     def _list_method(
         self, target: Value, cls: type, name: str, arguments: Sequence[Value]
     ) -> Value | None:
@@ -83,7 +103,7 @@ class Methods:
                 )
             case "extend", [items]:
                 if is_a(items, Iterator):
-                    raise Refusal("an iterator may read what this changes; write [...] around it")
+                    raise Refusal(_LAZY)
                 self.lists.insert(target, None, self.library.sequence(items))
             case _:
                 return self.lists.method(target, name, arguments)
@@ -157,13 +177,16 @@ class Methods:
 
     def in_place(self, operator: ast.operator, target: Reference, operand: Value) -> None:
         """Compiles `|=` and the like on a set or a dict, and `+=` on a list."""
-        if self.library.is_list(target) and isinstance(operator, ast.Add):
+        content = self.execution.peek(target)
+        is_list = isinstance(content, ListValue) or is_a(content, list)
+        if is_list and isinstance(operator, ast.Add):
             self.call(target, "extend", [operand])
             return
-        if self.library.is_list(target):
+        if is_list:
             raise Refusal("only += is compiled for a list; assign a new one")
-        is_set = is_a(self.execution.peek(target), set)
-        if type(operator) not in SET_OPERATORS or not (is_set or isinstance(operator, ast.BitOr)):
+        is_set = is_a(content, set)
+        is_update = is_a(content, dict) and isinstance(operator, ast.BitOr)
+        if not (is_update or (is_set and type(operator) in SET_OPERATORS)):
             raise Refusal("use |= &= -= ^= on sets, and |= on dicts; this is not compiled")
         if any(isinstance(part, View) for _, part in values.branches(operand)):
             raise Refusal("with a view, Python makes a new set here; write set(...) around it")

@@ -27,7 +27,9 @@ _WITHOUT_OPERAND = {"init", "post_init", "init_subclass", "repr", "str", "hash",
 
 def mutable_layers(type_: types.Type) -> int:
     """Count the nested mutable objects in a compiled type, such as two for a dict of sets."""
-    match type_:
+    match type_ := layout.structured(type_):
+        case types.RecordType(fields=fields) if layout.is_mutable(type_):
+            return 1 + max((mutable_layers(field) for _, field in fields), default=0)
         case types.UnionType(options):
             return max(map(mutable_layers, options))
         case types.DictType(value=value):

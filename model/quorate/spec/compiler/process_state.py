@@ -155,7 +155,7 @@ class ProcessLayout(Layout):
             case SetType(item) | DictType(item), Container(cls) if item == NEVER:
                 return Container(cls, ())
             case ListType(longest=0), ListValue(cls):
-                return ListValue(cls, fo.number(0), ())
+                return values.list_of(cls, ())
             case _, Atom(kind=EnumType()) as label:
                 # An inferred type must not make a comparison with another label look misspelt.
                 return values.choice(values.options(label))
@@ -171,7 +171,7 @@ class ProcessLayout(Layout):
     def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
         if isinstance(value, ProcessState):
             return {
-                s: logic.default(s.result) if value.is_initial else s(*s.parameters)
+                s: fo.default(s.result) if value.is_initial else s(*s.parameters)
                 for s in self.spellings()
             }
         assert isinstance(value, ProcessStep)

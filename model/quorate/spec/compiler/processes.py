@@ -320,8 +320,11 @@ class ProcessStatements(Statements):
         def go_on() -> None:
             others: Value
             if isinstance(rest, ListValue):
-                item, length = rest.items[0], fo.add(rest.length, fo.number(-1))
-                others = ListValue(list, length if rest.items[1:] else fo.number(0), rest.items[1:])
+                item, most = rest.at(fo.number(0)), values.longest(rest) - 1
+                length = fo.add(rest.length, fo.number(-1)) if most else fo.number(0)
+                others = values.tabulated(
+                    list, length, lambda n: rest.at(fo.add(n, fo.number(1))), most
+                )
             else:
                 assert isinstance(rest, Container)
                 item = self._first(rest, order)

@@ -1,5 +1,7 @@
 """Compiles the *slice* of a spec: the part that does not depend on any unsupported construct.
 
+The compilation is extended, so a spec with unbounded lists is often its own slice.
+
 Each step of the spec is a step of the slice, so a safety proof for the slice holds for the spec.
 The argument is in docs/extending/architecture.md#slices.
 """
@@ -47,6 +49,10 @@ class Slice:
     omissions: Omissions
 
     @property
+    def is_whole(self) -> bool:
+        return not self.omissions.causes
+
+    @property
     def may_fail(self) -> NotCompiled | None:
         """The reason why a step or a safety property may raise an error that the slice lacks."""
         names = (m.name for m in self.spec.instance.methods if m.role not in OPTIONAL)
@@ -75,6 +81,8 @@ class _Omitted(Exception):
 
 
 class _SliceCompiler(Compiler):
+    is_extended = True
+
     def __init__(self, omissions: Omissions, without: set[Place], strings: Sequence[str]) -> None:
         self.omissions, self._is_outdated = omissions, False
         super().__init__(omissions.instance, without, strings)
@@ -143,7 +151,7 @@ class _SliceCompiler(Compiler):
 
     def _check_source(self, method: Method, name: str, type_: types.Type) -> None:
         """Refuse a parameter whose encoding has all its values only because of an omitted guard."""
-        if any(map(_is_open_ended, types.parts(type_))):
+        if any(map(_is_open_ended, types.parts(layout.structured(type_)))):
             for required in (r for r in required_in(method.function) if r.parameter == name):
                 cause = self.omissions.attributes.get(required.attribute)
                 if cause := cause or self.omissions.within[method.name].dropped_guard:
@@ -359,14 +367,17 @@ def _layers(value: Value, execution: Execution) -> float:
         case Reference(Root(type=type_), keys) if type_:
             return mutable_layers(type_) - len(keys)
         case Reference(root):
-            is_flat = values.is_a(root.value or execution.store[root], set, list)
-            return 1 if is_flat else READ
+            return 1 if _is_flat(root.value or execution.store[root]) else READ
         case values.Choice(branches):
             return max((_layers(part, execution) for _, part in branches), default=0)
     with suppress(Refusal):
         if value is UNBOUND or isinstance(value, _OmittedArgument) or immutable(value):
             return 0
-    return 1 if values.is_a(value, set, list) else math.inf
+    return 1 if _is_flat(value) else math.inf
+
+
+def _is_flat(value: Value) -> bool:
+    return isinstance(value, values.ListValue) or values.is_a(value, set, list)
 
 
 def _removable(node: ast.stmt | ast.expr, source: Source) -> Sequence[ast.AST]:

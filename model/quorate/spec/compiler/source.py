@@ -94,7 +94,7 @@ def _fingerprint(code: CodeType) -> list[Any]:
 _HARMLESS = {"__repr__", "__str__", "__format__", "__init_subclass__", "__annotate_func__"}
 
 
-def check_class(cls: type) -> None:
+def check_class(cls: type, *, may_be_mutable: bool = False) -> None:
     """Refuses a spec, sort, enum or record that changes what Python's operators do."""
     for base in cls.__mro__:
         if base in (Sort, OrderedSort, Spec) or base.__module__ in ("builtins", "enum", "typing"):
@@ -112,7 +112,8 @@ def check_class(cls: type) -> None:
     if dataclasses.is_dataclass(cls) and not issubclass(cls, Sort | Spec):
         options = getattr(vars(cls).get("__dataclass_params__"), "__getattribute__", None)
         fields = dataclasses.fields(cls)
-        is_plain = options and all(map(options, ("frozen", "eq", "init")))
+        needed = ("eq", "init") if may_be_mutable else ("eq", "init", "frozen")
+        is_plain = options and all(map(options, needed))
         if not is_plain or not all(field.compare and field.init for field in fields):
             reason = "a record is compared by all its fields; write @dataclass(frozen=True) alone"
             raise NotCompiled(reason, place_of(cls))

@@ -5,13 +5,23 @@ import inspect
 import sysconfig
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from quorate.errors import Place
 from quorate.spec.compiler import functions, library, logic, values
 from quorate.spec.compiler.constants import Constants
-from quorate.spec.compiler.execution import Change, Execution, Read, Reference, Root, Write
+from quorate.spec.compiler.execution import (
+    Change,
+    Execution,
+    Field,
+    Read,
+    Reference,
+    Root,
+    Write,
+    fields,
+)
 from quorate.spec.compiler.expressions import (
     UNBOUND,
     Expressions,
@@ -20,7 +30,6 @@ from quorate.spec.compiler.expressions import (
     assigned_names,
 )
 from quorate.spec.compiler.library import Iteration
-from quorate.spec.compiler.lists import list_of
 from quorate.spec.compiler.loops import UnorderedLoop
 from quorate.spec.compiler.values import (
     INT,
@@ -35,6 +44,7 @@ from quorate.spec.compiler.values import (
     Value,
     boolean,
     is_a,
+    list_of,
 )
 from quorate.spec.language import OrderedSort
 from quorate.system.first_order.terms import FALSE, TRUE, Term, and_, not_, or_
@@ -174,9 +184,8 @@ class Statements(Expressions):
                     raise Refusal(f"{name} is not a local variable; keep its value in an attribute")
                 case ast.Name(name):
                     self._set(self.frame.names[name], self.execution.named(value))
-                case ast.Attribute():
-                    root = self._attribute_root(target)
-                    self._set(root, self.execution.stored(value, root))
+                case ast.Attribute(owner, name):
+                    self._set_attribute(self.expression(owner), name, value)
                 case ast.Subscript(container, ast.Slice() as span):
                     if is_a(value, Iterator):
                         raise Refusal(
@@ -188,7 +197,10 @@ class Statements(Expressions):
                 case ast.Tuple(targets) | ast.List(targets):
                     self.execution.each(
                         value,
-                        lambda option: is_a(option, tuple),
+                        lambda option: (
+                            is_a(option, tuple)
+                            or (self.constants.is_extended and option is not NONE)
+                        ),
                         "only tuples can be unpacked; for an item of a set, use a parameter",
                         partial(self._unpack, targets),
                     )
@@ -196,17 +208,47 @@ class Statements(Expressions):
                     raise Refusal("* is not compiled here; write one name for each item")
 
     def _unpack(self, targets: Sequence[ast.expr], value: Value) -> None:
-        for target, item in zip(targets, library.unpacked(value, len(targets)), strict=True):
+        items: Sequence[Value]
+        stars = [n for n, target in enumerate(targets) if isinstance(target, ast.Starred)]
+        if stars and self.constants.is_extended:
+            sequence = replace(self.library.sequence(value), cls=list)
+            items = self.library.lists.split(sequence, stars[0], len(targets) - stars[0] - 1)
+            targets = [t.value if isinstance(t, ast.Starred) else t for t in targets]
+        elif is_a(value, tuple):
+            items = library.unpacked(value, len(targets))
+        else:
+            items = self.functions.unpacked(value, len(targets))
+        for target, item in zip(targets, items, strict=True):
             self.assign(target, item)
 
-    def _attribute_root(self, target: ast.Attribute) -> Root:
-        owner = self.expression(target.value)
-        if not isinstance(owner, SpecObject):
-            raise Refusal("only attributes of the spec can be assigned; use dataclasses.replace")
-        if target.attr not in owner.attributes:
-            self.attribute(owner, target.attr)
-            raise Mistake(f"{target.attr} is not part of the state; give it a type in the class")
-        return owner.attributes[target.attr]
+    def _set_attribute(self, owner: Value, name: str, value: Value) -> None:
+        execution = self.execution
+        if isinstance(owner, SpecObject):
+            root = self._attribute_root(owner, name)
+            self._set(root, execution.stored(value, root))
+            return
+
+        def set_field(record: Value) -> None:
+            assert isinstance(record, Reference)
+            stored = execution.stored(value, record.root)
+            execution.change(record, Change.ASSIGN, stored, Known(Field(name)))
+
+        self._check_field(owner, name)
+        execution.each(owner, lambda option: option is not NONE, _ONLY_FIELDS, set_field)
+
+    def _check_field(self, owner: Value, name: str) -> None:
+        for _, option in values.options(owner):
+            has_field = isinstance(option, Reference) and name in fields(
+                self.execution.peek(option)
+            )
+            if not (has_field or option is NONE):
+                raise Refusal(_ONLY_FIELDS)
+
+    def _attribute_root(self, owner: SpecObject, name: str) -> Root:
+        if name not in owner.attributes:
+            self.attribute(owner, name)
+            raise Mistake(f"{name} is not part of the state; give it a type in the class")
+        return owner.attributes[name]
 
     def _is_dict(self, option: Value) -> bool:
         return is_a(self.execution.peek(option), dict)
@@ -240,25 +282,37 @@ class Statements(Expressions):
 
     def _augmented(self, node: ast.AugAssign) -> None:
         execution, target = self.execution, node.target
+        key: Value | None = None
         if isinstance(target, ast.Subscript):
             container, key = self.expression(target.value), self.expression(target.slice)
             old = self.library.subscript(container, key)
             store = partial(self._set_item, container, key)
             is_one_cell = isinstance(container, Reference) and self._is_dict(container)
+        elif isinstance(target, ast.Attribute):
+            container = self.expression(target.value)
+            with self.at(target):
+                old = self.attribute(container, target.attr)
+            store = partial(self._set_attribute, container, target.attr)
+            if isinstance(container, SpecObject):
+                is_one_cell = target.attr in container.attributes
+            else:
+                self._check_field(container, target.attr)
+                key, is_one_cell = Known(Field(target.attr)), isinstance(container, Reference)
         else:
-            old, store, is_one_cell = self.expression(target), partial(self.assign, target), True
+            old, store = self.expression(target), partial(self.assign, target)
+            is_one_cell = target.id in self.frame.names
         logged = len(execution.log)
         operand = self.expression(node.value)
         is_counter = isinstance(old, Atom) and old.kind == INT and logic.is_none(old.term) is FALSE
         if is_counter and is_one_cell and isinstance(node.op, ast.Add | ast.Sub):
             cell = execution.log[logged - 1]
             written = {a.root for a in execution.log[logged:] if isinstance(a, Write)}
-            if self._is_cell(target, cell) and cell.root not in written:
+            if cell.root not in written:
                 # The sum does not depend on the order of a loop, so this does not count as a read.
                 execution.log[logged - 1] = Read(cell.root, cell.keys, presence=True)
                 step = self.library.number(operand)
                 step = logic.negative(step) if isinstance(node.op, ast.Sub) else step
-                if isinstance(target, ast.Subscript):
+                if key:
                     execution.change(container, Change.INCREMENT, values.integer(step), key)
                 else:
                     execution.write(Write(cell.root, (), Change.INCREMENT, values.integer(step)))
@@ -277,12 +331,6 @@ class Statements(Expressions):
         else:
             update(old)
 
-    def _is_cell(self, target: ast.expr, access: Read | Write) -> bool:
-        """Whether the access is the read of this target itself."""
-        if isinstance(target, ast.Attribute):
-            return access.root is self._attribute_root(target)
-        return isinstance(target, ast.Subscript) or access.root in self.frame.names.values()
-
     # Loops
 
     def _for(self, node: ast.For) -> None:
@@ -295,7 +343,8 @@ class Statements(Expressions):
             is_sorted = isinstance(iterable, library.Sorted) or (
                 isinstance(iterable, Known) and issubclass(iterable.value, OrderedSort)
             )
-            self.has_order |= {node} if is_sorted and node not in self.unrolled else set()
+            if (is_sorted or iteration.span) and node not in self.unrolled:
+                self.has_order.add(node)
         execution.store[broke] = boolean(FALSE)
         ends = [exits[0], broke]
 
@@ -307,9 +356,9 @@ class Statements(Expressions):
             frame.exits = exits
             del execution.store[continued]
 
+        read = {access.root for access in execution.log[logged:] if isinstance(access, Read)}
+        logged = len(execution.log)
         if iteration.ordered:
-            read = {access.root for access in execution.log[logged:] if isinstance(access, Read)}
-            logged = len(execution.log)
             for case in iteration.cases:
                 reached = and_(case.condition, not_(self._is_set(ends)))
                 execution.branch(reached, partial(body, iteration, case))
@@ -320,7 +369,12 @@ class Statements(Expressions):
             loop = UnorderedLoop(
                 node, iteration.cases, iteration.distinct, iteration.sources, assigned, ends
             )
-            loop.run(execution, partial(body, iteration))
+            if iteration.span and node in self.unrolled:
+                loop.search(execution, partial(body, iteration))
+            else:
+                loop.run(execution, partial(body, iteration))
+                if any(is_a(option, Iterator) for _, option in values.branches(iterable)):
+                    _check_unchanged(iterable, read, execution.log[logged:])
         execution.branch(not_(self._is_set(ends)), partial(self._block, node.orelse))
         del execution.store[broke]
 
@@ -400,7 +454,11 @@ def _check_unchanged(iterable: Value, read: set[Root], accesses: Sequence[Read |
     if not any(isinstance(option, Reference) or is_a(option, Iterator) for option in options):
         return
     for access in accesses:
-        if isinstance(access, Write) and access.change is Change.REFILL and access.root in read:
+        if not (isinstance(access, Write) and access.root in read):
+            continue
+        if access.change is Change.REFILL or (
+            access.change is Change.ADD and is_a(access.operand, list)
+        ):
             raise Refusal(
                 f"the loop may change the list of {access.root.name}; loop over list(...)"
             )
@@ -415,9 +473,11 @@ def _is_standard(function: Any) -> bool:
     return path.startswith(_STANDARD_LIBRARY) and "-packages" not in path
 
 
-_ONLY_DICTS = (
-    "only the items of a dict, or of a list with q.Length, can be changed; build a new one"
+_ONLY_FIELDS = (
+    "only the attributes of the spec and the fields of a mutable dataclass can be assigned; "
+    "use dataclasses.replace"
 )
+_ONLY_DICTS = "only the items of a dict or a list can be changed; build a new one"
 REFUSED_STATEMENTS: Mapping[type, tuple[str, str]] = {
     ast.While: ("while", "loop over a range, or make each round an action"),
     ast.Try: ("try", "test first, as in `if key in table`"),

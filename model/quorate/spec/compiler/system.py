@@ -91,6 +91,9 @@ class ErrorCheck:
 
     `all`, `any` and loops over sorts, sets and dicts count as raising one if they do so for some
     order of the items.
+
+    An extended compilation leaves the actions as they are, which keeps their proofs small. Instead,
+    a copy of each action, whose name ends in `RAISES`, sets the variable.
     """
 
     system: FirstOrderSystem
@@ -169,7 +172,7 @@ class CompiledSpec:
         return self._decoded(self._compiler.parameters[method], interpretation)
 
     def _encoded(self, layouts: Mapping[str, Layout], named: Mapping[str, Any]) -> Interpretation:
-        tables: Tables = {}
+        tables: Tables = {symbol: {} for symbol in _symbols(layouts)}
         for name, part in layouts.items():
             part.encode(named[name], (), tables, self.instance.members)
         return tables
@@ -221,6 +224,7 @@ def _settled(compiler: "Compiler") -> CompiledSpec:
 OPTIONAL = (*language.LIVENESS, Role.SOMETIMES, Role.END)
 """The roles of the methods that no safety proof needs."""
 FAILED = Symbol("has-failed", (), fo.Truth())
+RAISES = " raises"
 _BEFORE, _AFTER = "before init.", "after the step."
 """Prefixes for symbols that do not appear in the result."""
 
@@ -264,6 +268,9 @@ def _copies(layouts: Mapping[str, Layout]) -> dict[Term, Term]:
 
 
 class Compiler:
+    is_extended = False
+    """As for `Constants`."""
+
     def __init__(self, instance: SpecInstance, without: set[Place], strings: Sequence[str]) -> None:
         self.instance = instance
         self.without = without
@@ -272,7 +279,7 @@ class Compiler:
         self.choosing: set[str] = set()
         self.spelt: set[Domain] = set()
         """The labels whose names are Python already."""
-        self.constants = Constants(instance, strings)
+        self.constants = Constants(instance, strings, is_extended=self.is_extended)
         self.starts: dict[str, Value] = {}
         self.roots: dict[str, Root] = {}
         self.layouts: dict[str, Layout] = {}
@@ -321,12 +328,14 @@ class Compiler:
     def _declare(self, attribute: Attribute) -> None:
         name, start = attribute.name, attribute.start
         with self._compiling(name), _refusing(self.instance.spec, name):
-            if name == "network" and is_ordered(self.instance.spec):
+            if name == "network" and is_ordered(self.instance.spec) and not self.is_extended:
                 raise Refusal(
                     "an ordered network is not compiled; remove ordered=True if the protocol "
                     "tolerates reordering"
                 )
-            type_ = self._checked(attribute.type, is_known=start is not MISSING)
+            is_known = start is not MISSING
+            has_symbols = not (attribute.is_constant and is_known)
+            type_ = self._checked(attribute.type, is_known=is_known, has_symbols=has_symbols)
             if start is not MISSING:
                 self.starts[name] = self._start(attribute, type_)
         value = self.starts.get(name) if attribute.is_constant else None
@@ -365,17 +374,19 @@ class Compiler:
             raise Refusal("this initial value may raise an exception; assign it in @q.init")
         return value
 
-    def _checked(self, type_: Type, *, is_known: bool) -> Type:
+    def _checked(self, type_: Type, *, is_known: bool, has_symbols: bool = True) -> Type:
         """The type for the layout. Strings are finitely many only if the value `is_known` to come
         from the spec."""
-        type_ = self.constants.finite(type_) if is_known else type_
+        type_ = self.constants.finite(type_) if is_known else self.constants.structured(type_)
         for part in types.parts(type_):
             if isinstance(part, types.OtherType):
                 raise Refusal(part.reason)
+        if not self.is_extended:
+            layout.check_finite(type_, has_symbols=has_symbols)
         layout.check_type(type_)
         for part in types.parts(type_):
             if isinstance(part, RecordType):
-                check_class(part.record)
+                self.constants.check_record(part.record)
             for option in layout.alternatives(part):
                 if isinstance(option, EnumType) and any(type(v) is not str for v in option.values):
                     self.spelt.add(values.domain_of(option))
@@ -464,7 +475,7 @@ class Compiler:
             if method.role is not Role.LEADS_TO and values.is_a(result, tuple):
                 raise Mistake("a tuple is always true; join its parts with `and`")
             is_stored_list = method.role is not Role.LEADS_TO and statements.library.is_list(result)
-            if is_stored_list or any(values.is_a(part, list) for part in results):
+            if is_stored_list or any(values.is_a(execution.peek(part), list) for part in results):
                 raise Mistake("a list is true whatever its items are; write all(...) or any(...)")
             return [statements.truth(part) for part in results]
 
@@ -580,10 +591,12 @@ class Compiler:
         ]
         sorts = (values.domain_of(SortType(sort)) for sort in instance.sorts)
         spellings = _symbols(self.layouts)
+        # No quantifier can hide a choice that init makes for each member, so it stays a constant.
+        picks = (initial.symbols | fails_at_start.symbols) - spellings.keys()
         system = FirstOrderSystem(
             instance.spec.__name__,
             tuple(sort for sort in sorts if isinstance(sort, fo.Members)),
-            tuple(spellings),
+            (*spellings, *sorted(picks, key=lambda pick: pick.name)),
             initial,
             transitions,
             tuple(lemma for lemma in lemmas if isinstance(lemma, Invariant)),
@@ -593,7 +606,9 @@ class Compiler:
             instance,
             system,
             properties,
-            _error_check(system, fails_at_start, errors, or_(*raises)),
+            _error_check(
+                system, fails_at_start, errors, or_(*raises), has_own_actions=self.is_extended
+            ),
             self.constants.names_members,
             spellings,
             tuple(self.requirements.values()),
@@ -685,7 +700,7 @@ class Compiler:
                         reason, place_of(self.instance.with_role(Role.INIT)[0].function)
                     )
             picks = [pick for pick in execution.picks if pick in formula.symbols]
-            if any(pick.arguments for pick in picks) and not self.partial - partial:
+            if any(p.arguments for p in picks) and not (self.is_extended or self.partial - partial):
                 reason = (
                     "this q.choose in a loop of @q.init is not compiled; declare the attribute "
                     "without a value, and constrain it with q.require"
@@ -701,7 +716,7 @@ class Compiler:
     ) -> tuple[Term, Term]:
         """Two formulas: the property holds for all (or some) parameters, and it can fail."""
         with _refusing(method.function, method.name):
-            every = TupleType(tuple(type_ for _, type_ in method.parameters))
+            every = TupleType(tuple(self.constants.structured(t) for _, t in method.parameters))
             if any(layout.is_mutable(part) for part in types.parts(every)):
                 raise Refusal(
                     "a property cannot range over sets or dicts; "
@@ -795,7 +810,12 @@ def _is_like(first: Symbol, second: Symbol) -> bool:
 
 
 def _error_check(
-    system: FirstOrderSystem, at_start: Term, in_steps: Sequence[tuple[Term, Term]], in_states: Term
+    system: FirstOrderSystem,
+    at_start: Term,
+    in_steps: Sequence[tuple[Term, Term]],
+    in_states: Term,
+    *,
+    has_own_actions: bool,
 ) -> ErrorCheck | None:
     """Builds the check for exceptions, or returns None if there can be none. `in_steps` has, for
     each action, when it fails, and when a property of its step does."""
@@ -803,6 +823,11 @@ def _error_check(
         return None
     actions = []
     for action, (error, of_property) in zip(system.actions, in_steps, strict=True):
+        if has_own_actions:
+            guard, flag = or_(error, of_property), {FAILED: TRUE}
+            raising = replace(action, name=action.name + RAISES, guard=guard, updates=flag)
+            actions += [action] if guard is FALSE else [action, raising]
+            continue
         updates = {s: fo.if_(error, _identity(s), term) for s, term in action.updates.items()}
         if or_(error, of_property) is not FALSE:
             updates[FAILED] = or_(error, of_property)

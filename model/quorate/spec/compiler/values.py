@@ -5,17 +5,19 @@ value for each item; of two cases with the same key, the later one counts.
 """
 
 import enum
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+import itertools
+import math
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import zip_longest
-from typing import Any, TypeAlias
+from typing import Any, NamedTuple, TypeAlias
 
 from quorate.errors import InputError, Place
 from quorate.spec.compiler import logic
 from quorate.spec.compiler.logic import Variables
 from quorate.spec.compiler.source import NotCompiled
 from quorate.spec.language import OrderedSort
-from quorate.spec.types import BoolType, EnumType, IntType, SortType
+from quorate.spec.types import BoolType, EnumType, IntType, SortType, is_changeable
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Domain, Op, Term, and_, if_, not_, or_
 
@@ -105,33 +107,80 @@ class Case:
         return Case(self.variables, and_(self.condition, condition), self.item, self.value)
 
 
+class Span(NamedTuple):
+    start: Term
+    length: Term
+
+
 @dataclass(frozen=True, eq=False)
 class Container(Value):
     """A set, a frozenset or a dict; or a list or an iterator, in which items may repeat. If one of
-    the last two is `ordered`, its cases have no variables and are in Python's order."""
+    the last two is `ordered`, its cases have no variables and are in Python's order. If it has a
+    `span`, it has one case, whose one variable counts up through the span in Python's order."""
 
     cls: type
     cases: tuple[Case, ...]
     ordered: bool = False
+    span: Span | None = None
 
     def with_cases(self, cases: Iterable[Case]) -> "Container":
         return container(self.cls, cases, self.ordered)
 
 
 @dataclass(frozen=True, eq=False)
-class ListValue(Value):
-    """A list or a deque that can be stored and changed: the first `length` of the `items`."""
+class ListValue(Value, ABC):
+    """A list, a deque or a tuple whose length may vary, and which can be stored."""
 
     cls: type
     length: Term
+
+    @abstractmethod
+    def at(self, position: Term) -> Value:
+        """Return the item at a position from the front. Outside the list, it may be anything."""
+
+
+@dataclass(frozen=True, eq=False)
+class BoundedList(ListValue):
+    """The first `length` of the `items`."""
+
     items: tuple[Value, ...]
+
+    def at(self, position: Term) -> Value:
+        low, high = logic.bounds(position)
+        possible = ((n, item) for n, item in enumerate(self.items) if low <= n <= high)
+        return choice((fo.equal(position, fo.number(n)), item) for n, item in possible)
+
+
+@dataclass(frozen=True, eq=False)
+class UnboundedList(ListValue):
+    """The `item` for each value of the variable `position` that is below the `length`."""
+
+    position: Term
+    item: Value
+
+    def at(self, position: Term) -> Value:
+        return substituted(self.item, {self.position: position})
+
+
+@dataclass(frozen=True, eq=False)
+class Combinations(Value):
+    """The `itertools.combinations` of a collection whose order is unknown."""
+
+    items: Value
+    size: int
 
 
 SETS = (set, frozenset)
+VARYING_TUPLE = "the length of this tuple may vary; write out its items, as in (row[0], row[1])"
 
 
-def container(cls: type, cases: Iterable[Case], ordered: bool = False) -> Container:
-    return Container(cls, tuple(case for case in cases if case.condition is not FALSE), ordered)
+def container(
+    cls: type, cases: Iterable[Case], ordered: bool = False, span: Span | None = None
+) -> Container:
+    possible = tuple(case for case in cases if case.condition is not FALSE)
+    if span and not possible:
+        return Container(cls, (), ordered=True)
+    return Container(cls, possible, ordered, span)
 
 
 def listing(cls: type, items: Iterable[Value]) -> Container:
@@ -139,10 +188,39 @@ def listing(cls: type, items: Iterable[Value]) -> Container:
     return container(cls, cases, ordered=cls not in SETS)
 
 
+def list_of(cls: type, items: Sequence[Value]) -> BoundedList:
+    return BoundedList(cls, fo.number(len(items)), tuple(items))
+
+
+def tabulated(
+    cls: type, length: Term, item_at: Callable[[Term], Value], longest: float = math.inf
+) -> ListValue:
+    """Build a list from a function of the position. It never has more than `longest` items."""
+    if longest < math.inf:
+        return BoundedList(cls, length, tuple(item_at(fo.number(n)) for n in range(int(longest))))
+    position = fo.fresh(fo.POSITIONS)
+    return UnboundedList(cls, length, position, item_at(position))
+
+
+def longest(sequence: ListValue) -> float:
+    return len(sequence.items) if isinstance(sequence, BoundedList) else math.inf
+
+
+def as_sequence(option: Value) -> ListValue | None:
+    """Return a list or a tuple of any kind by its positions, or None for any other value."""
+    if isinstance(option, Product) and is_a(option, tuple):
+        return list_of(tuple, option.items)
+    return option if isinstance(option, ListValue) else None
+
+
 def as_container(sequence: ListValue) -> Container:
-    numbered = enumerate(sequence.items)
-    cases = (Case((), fo.less(fo.number(n), sequence.length), item) for n, item in numbered)
-    return container(list, cases, ordered=True)
+    if isinstance(sequence, BoundedList):
+        numbered = enumerate(sequence.items)
+        cases = (Case((), fo.less(fo.number(n), sequence.length), item) for n, item in numbered)
+        return container(list, cases, ordered=True)
+    position = fo.fresh(fo.POSITIONS)
+    case = Case((position,), fo.less(position, sequence.length), sequence.at(position))
+    return Container(list, (case,), span=Span(fo.number(0), sequence.length))
 
 
 def boolean(term: Term) -> Atom:
@@ -195,7 +273,9 @@ def is_a(value: Value, *classes: type) -> bool:
 
 def is_object(option: Value) -> bool:
     """Whether it can be changed in place."""
-    return isinstance(option, ListValue) or is_a(option, set, dict)
+    if isinstance(option, ListValue | Product):
+        return is_changeable(option.cls)
+    return is_a(option, set, dict)
 
 
 def is_mutable(value: Value) -> bool:
@@ -240,8 +320,10 @@ def parts(value: Value) -> Iterator[Value]:
     """The value, and every value within it."""
     yield value
     match value:
-        case Product(items=inner) | ListValue(items=inner):
+        case Product(items=inner) | BoundedList(items=inner):
             pass
+        case UnboundedList(item=item):
+            inner = (item,)
         case Choice():
             inner = tuple(part for _, part in value.branches)
         case Container(cases=cases):
@@ -275,9 +357,13 @@ def substituted(value: Value, definitions: Mapping[Term, Term]) -> Value:
             return Atom(fo.substituted(term, definitions), kind)
         case Product(cls, items):
             return Product(cls, tuple(substituted(item, definitions) for item in items))
-        case ListValue(cls, length, items):
-            items = tuple(substituted(item, definitions) for item in items)
-            return ListValue(cls, fo.substituted(length, definitions), items)
+        case ListValue(cls, length) as sequence:
+            return tabulated(
+                cls,
+                fo.substituted(length, definitions),
+                lambda position: substituted(sequence.at(position), definitions),
+                longest(sequence),
+            )
         case Container(cases=cases):
             return value.with_cases(
                 case.substituted({v: t for v, t in definitions.items() if v not in case.variables})
@@ -333,22 +419,26 @@ def _joined(condition: Term, left: Value, right: Value) -> Value | None:
             return left
         case Known(None), Atom(term, kind):
             term = logic.wrapped(term)
-            return Atom(if_(condition, logic.default(term.domain), term), kind)
+            return Atom(if_(condition, fo.default(term.domain), term), kind)
         case Atom(term, kind), Known(None):
             maybe = term.arguments[0] if term.op is Op.OR_ELSE else None
             if maybe and condition is not_(logic.is_none(maybe)):
                 return Atom(maybe, kind)
             term = logic.wrapped(term)
-            return Atom(if_(condition, term, logic.default(term.domain)), kind)
+            return Atom(if_(condition, term, fo.default(term.domain)), kind)
         case Atom(a, kind), Atom(b) if kind == right.kind:
             if isinstance(a.domain, fo.Maybe) or isinstance(b.domain, fo.Maybe):
                 a, b = logic.wrapped(a), logic.wrapped(b)
             return Atom(if_(condition, a, b), kind)
         case Product(cls, a), Product(_, b) if cls is right.cls and len(a) == len(b):
             return Product(cls, tuple(merge(condition, *pair) for pair in zip(a, b, strict=True)))
-        case ListValue(cls, _, a), ListValue(_, _, b) if cls is right.cls:
-            items = (merge(condition, *pair) for pair in zip_longest(a, b, fillvalue=NOTHING))
-            return ListValue(cls, if_(condition, left.length, right.length), tuple(items))
+        case ListValue(cls) as first, ListValue() as second if cls is second.cls:
+            return tabulated(
+                cls,
+                if_(condition, first.length, second.length),
+                lambda position: merge(condition, first.at(position), second.at(position)),
+                max(longest(first), longest(second)),
+            )
         case Container(cls, a), Container(_, b) if cls is right.cls:
             ordered = left.ordered and right.ordered
             return container(cls, _merged_cases(condition, a, b), ordered)
@@ -451,18 +541,37 @@ def _equal_options(left: Value, right: Value) -> Term:
             return TRUE if first == second else FALSE
         case Product(cls, items), Product() if cls is right.cls and len(items) == len(right.items):
             return and_(*map(equal, items, right.items))
-        case ListValue(cls, length), ListValue() if cls is right.cls:
+        case BoundedList(cls, length), BoundedList() if cls is right.cls:
             pairs = zip(as_container(left).cases, right.items, strict=False)
             same = (fo.implies(case.condition, equal(case.item, item)) for case, item in pairs)
             return and_(fo.equal(length, right.length), *same)
         case Container(), Container() if (left.cls is dict) == (right.cls is dict):
             return and_(subset(left, right), subset(right, left), _same_values(left, right))
+    if pair := _comparable_lists(left, right):
+        # The bounded list, if there is one, needs no quantifier.
+        shorter, other = sorted(pair, key=longest)
+        matches = tabulated(
+            list,
+            shorter.length,
+            lambda n: boolean(equal(shorter.at(n), other.at(n))),
+            longest(shorter),
+        )
+        return and_(fo.equal(shorter.length, other.length), for_all(as_container(matches), truth))
     if not all(
         isinstance(v, Atom | Known | Product | Container | ListValue) for v in (left, right)
     ):
         raise Refusal("this cannot be compared; compare attributes or their values")
     _check_unequal(left, right)
     return FALSE
+
+
+def _comparable_lists(left: Value, right: Value) -> tuple[ListValue, ListValue] | None:
+    """Return both values as lists if they are of one class, and the length of either may vary."""
+    if isinstance(left, ListValue) or isinstance(right, ListValue):
+        first, second = as_sequence(left), as_sequence(right)
+        if first and second and first.cls is second.cls:
+            return first, second
+    return None
 
 
 def _check_unequal(left: Value, right: Value) -> None:
@@ -508,8 +617,8 @@ def _less_options(left: Value, right: Value, or_equal: bool) -> tuple[Term, Term
             return and_(subset(left, right), TRUE if or_equal else not_(subset(right, left))), FALSE
         case Product(), Product() if _have_order(left, right):
             return _lexicographic(left.items, right.items, or_equal)
-        case ListValue(cls), ListValue() if cls is right.cls:
-            return _less_lists(left, right, or_equal)
+    if pair := _comparable_lists(left, right):
+        return _less_lists(*pair, or_equal)
     if is_a(left, list) or is_a(right, list):
         raise Refusal("these lists cannot be compared; write tuples")
     if a and b:
@@ -525,12 +634,25 @@ def _have_order(left: Product, right: Product) -> bool:
 def _less_lists(left: ListValue, right: ListValue, or_equal: bool) -> tuple[Term, Term]:
     shorter = fo.less(left.length, right.length)
     result, error = not_(fo.less(right.length, left.length)) if or_equal else shorter, FALSE
-    pairs = zip(as_container(left).cases, as_container(right).cases, strict=False)
-    for a, b in reversed([*pairs]):
-        decides = and_(a.condition, b.condition, not_(equal(a.item, b.item)))
-        smaller, fails = less(a.item, b.item)
+
+    def differs(position: Term) -> Term:
+        exists = (fo.less(position, side.length) for side in (left, right))
+        return and_(*exists, not_(equal(left.at(position), right.at(position))))
+
+    if (most := min(longest(left), longest(right))) < math.inf:
+        candidates = [fo.number(n) for n in range(int(most))]
+    else:
+        candidates = [logic.unwrapped(first_position(differs))]
+    for position in reversed(candidates):
+        decides, (smaller, fails) = differs(position), less(left.at(position), right.at(position))
         result, error = if_(decides, smaller, result), if_(decides, fails, error)
     return result, error
+
+
+def first_position(holds: Callable[[Term], Term]) -> Term:
+    """Return the lowest position at which a condition holds, as a `Maybe`."""
+    position = fo.fresh(fo.POSITIONS)
+    return logic.extreme(Op.MIN, (position,), holds(position), position)
 
 
 def _lexicographic(
@@ -557,7 +679,7 @@ def convert(value: Value, kind: Kind, domain: Domain) -> tuple[Term, Term]:
         if isinstance(value, Choice):
             atoms = [(TRUE, part)]
         elif part is NONE:
-            found.append((condition if optional else FALSE, logic.default(domain)))
+            found.append((condition if optional else FALSE, fo.default(domain)))
         elif isinstance(kind, EnumType):
             atoms = [(equal(part, plain(label)), Atom(t, kind)) for t, label in labelled(kind)]
         elif number and kind == INT:
@@ -568,7 +690,7 @@ def convert(value: Value, kind: Kind, domain: Domain) -> tuple[Term, Term]:
             fits, term = convert(atom, kind, domain)
             found.append((and_(condition, is_equal, fits), term))
     found = [pair for pair in found if pair[0] is not FALSE]
-    result = found[-1][1] if found else logic.default(domain)
+    result = found[-1][1] if found else fo.default(domain)
     for condition, term in reversed(found[:-1]):
         result = if_(condition, term, result)
     conditions = or_(*(condition for condition, _ in found))
@@ -607,6 +729,8 @@ class _Match:
             case Product(cls, items):
                 fits = FALSE
                 for condition, part in branches(value):
+                    if _comparable_lists(pattern, part):
+                        raise Refusal(VARYING_TUPLE)
                     if not (isinstance(part, Product) and len(part.items) == len(items)):
                         continue
                     if part.cls is not cls:
@@ -738,12 +862,23 @@ def distinct(collection: Container) -> list[Case]:
     return result
 
 
-def check_bounded(case: Case) -> Case:
-    for variable in case.variables:
-        domain = variable.domain.inner if isinstance(variable.domain, fo.Maybe) else variable.domain
-        if isinstance(domain, fo.Numbers) and None in (domain.low, domain.high):
-            raise Refusal("these items or keys are unbounded ints; bound them with q.Range")
-    return case
+def joint(cases: Sequence[Case]) -> Case:
+    """Return the tuples with an item from each case. The cases must not share variables."""
+    variables = tuple(variable for case in cases for variable in case.variables)
+    row = Product(tuple, tuple(case.item for case in cases))
+    return Case(variables, and_(*(case.condition for case in cases)), row)
+
+
+def arrangements(cases: Sequence[Case], size: int) -> Iterator[Case]:
+    """Yield what `itertools.permutations` gives, for cases that have each item once."""
+    for row in itertools.product(enumerate(cases), repeat=size):
+        copies = [(number, case.substituted({})) for number, case in row]
+        repeats = (
+            and_(*map(fo.equal, case.variables, other.variables))
+            for (number, case), (other_number, other) in itertools.combinations(copies, 2)
+            if number == other_number
+        )
+        yield joint([case for _, case in copies]).only_if(not_(or_(*repeats)))
 
 
 def check_spelling(left: Value, right: Value, every_label: list[Any]) -> None:

@@ -12,6 +12,8 @@ from quorate.system.first_order.terms import (
     Symbol,
     Term,
     Transition,
+    Window,
+    default,
     values,
 )
 
@@ -21,6 +23,7 @@ def evaluate(
     interpretation: Interpretation,
     sizes: Sizes,
     variables: Mapping[Term, Scalar] | None = None,
+    window: Window = None,
 ) -> Any:
     """The value of a term under an interpretation. `variables` has the values of the free
     variables. A symbol that is applied outside its bounds has one of its other values: formulas do
@@ -35,8 +38,8 @@ def evaluate(
 
     def instances(term: Term) -> Iterator[Any]:
         bound, body = term.arguments
-        for value in values(bound.domain, sizes):
-            yield evaluate(body, interpretation, sizes, {**variables, bound: value})
+        for value in values(bound.domain, sizes, window):
+            yield evaluate(body, interpretation, sizes, {**variables, bound: value}, window)
 
     def compute(term: Term) -> Any:
         arguments = map(visit, term.arguments)
@@ -46,12 +49,7 @@ def evaluate(
             case Op.VARIABLE:
                 raise KeyError(f"the variable {term.data} has no value")
             case Op.APPLY:
-                table, row = interpretation[term.data], tuple(arguments)
-                try:
-                    # Not `row in table`: the table of a solver's model computes rows on demand.
-                    return table[row]
-                except KeyError:
-                    return next(iter(table.values()))
+                return value_at(interpretation, term.data, tuple(arguments))
             case Op.NOT:
                 return not next(arguments)
             case Op.AND:
@@ -90,22 +88,42 @@ def evaluate(
     return visit(term)
 
 
-def rows(symbol: Symbol, sizes: Sizes) -> Iterator[tuple[Scalar, ...]]:
+def value_at(interpretation: Interpretation, symbol: Symbol, row: tuple[Scalar, ...]) -> Any:
+    table = interpretation[symbol]
+    try:
+        # Not `row in table`: the table of a solver's model computes rows on demand.
+        return table[row]
+    except KeyError:
+        return default(symbol.result).data if symbol.is_sparse else next(iter(table.values()))
+
+
+def rows(symbol: Symbol, sizes: Sizes, window: Window = None) -> Iterator[tuple[Scalar, ...]]:
     """Yields every tuple of arguments for the symbol."""
-    return product(*(values(domain, sizes) for domain in symbol.arguments))
+    return product(*(values(domain, sizes, window) for domain in symbol.arguments))
 
 
 def successor(
-    action: Transition, state: Interpretation, arguments: Interpretation, sizes: Sizes
+    action: Transition,
+    state: Interpretation,
+    arguments: Interpretation,
+    sizes: Sizes,
+    window: Window = None,
 ) -> Interpretation | None:
     """The state after the action; None if its guard is false."""
     before = {**state, **arguments}
-    if not evaluate(action.guard, before, sizes):
+    if not evaluate(action.guard, before, sizes, window=window):
         return None
-    return dict(state) | {
-        symbol: {
-            row: evaluate(update, before, sizes, dict(zip(symbol.parameters, row, strict=True)))
-            for row in rows(symbol, sizes)
-        }
-        for symbol, update in action.updates.items()
-    }
+
+    def table(symbol: Symbol, update: Term) -> Iterator[tuple[tuple[Scalar, ...], Scalar]]:
+        for row in rows(symbol, sizes, window):
+            keys = dict(zip(symbol.parameters, row, strict=True))
+            value = evaluate(update, before, sizes, keys, window)
+            if is_listed(symbol, value):
+                yield row, value
+
+    return dict(state) | {s: dict(table(s, update)) for s, update in action.updates.items()}
+
+
+def is_listed(symbol: Symbol, value: Scalar) -> bool:
+    """Whether the symbol's table needs a row for this value."""
+    return not symbol.is_sparse or value != default(symbol.result).data

@@ -5,6 +5,7 @@ a sum a wrong value, the laws of counting that this violates are added, and it i
 `Unsatisfiable` rests on the translation, on `Law.formula` and on z3, and not on the search here.
 """
 
+import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -36,6 +37,7 @@ _LAWS_AT_ONCE = 8
 _COMMON = 5
 """So many shapes of laws are what most arguments about majorities need."""
 _MOST_ROWS = 2_000
+_WIDEST_WINDOW = 16
 
 
 @dataclass(frozen=True)
@@ -72,11 +74,27 @@ class _Lazy(dict[Any, Any]):
         return value
 
 
+@dataclass
+class _Numerals:
+    """The numbers that a model of z3 mentions. Between them, its functions rarely change."""
+
+    model: Any
+
+    def __iter__(self) -> Iterator[int]:
+        return iter(self._numbers)
+
+    @cached_property
+    def _numbers(self) -> list[int]:
+        numerals = re.findall(r"(\(-)?\s(\d+)(?=[\s)])", self.model.sexpr())
+        numbers = {0, *(-int(digits) if sign else int(digits) for sign, digits in numerals)}
+        return sorted(numbers, key=abs)[:_WIDEST_WINDOW]
+
+
 class Model:
     """A finite model of the formulas, in which sums have their true values."""
 
     def __init__(self, solver: "Solver", model: Any) -> None:
-        self._solver, self._model = solver, model
+        self._solver, self._model, self._window = solver, model, _Numerals(model)
         self._members: dict[Domain, list[Any]] = _Lazy(self._members_of)
         self._values: Interpretation = _Lazy(
             lambda symbol: _Lazy(lambda row: self.read(symbol(*symbol.parameters), row))
@@ -86,17 +104,20 @@ class Model:
     def sizes(self) -> Sizes:
         return {sort.name: len(self._members[sort]) for sort in self._solver.sorts}
 
-    def interpretation(self, symbols: Iterable[Symbol]) -> Interpretation:
-        """The symbols' values in this model. Raises `TypeError` for a symbol with an unbounded
-        number among its arguments."""
+    def interpretation(self, symbols: Iterable[Symbol], window: fo.Window = None) -> Interpretation:
+        """The symbols' values in this model. A symbol with an unbounded number among its arguments
+        needs a `window`."""
         return {
-            symbol: {row: self._values[symbol][row] for row in rows(symbol, self.sizes)}
+            symbol: {row: self._values[symbol][row] for row in rows(symbol, self.sizes, window)}
             for symbol in symbols
         }
 
     def value(self, term: Term, variables: dict[Term, Scalar] | None = None) -> Any:
-        """The term's value. Raises `TypeError` for a quantifier over unbounded numbers."""
-        return evaluate(term, self._values, self.sizes, variables)
+        """The term's value. For a quantifier over unbounded numbers, this is only a guess."""
+        return evaluate(term, self._values, self.sizes, variables, self._window)
+
+    def values(self, domain: Domain) -> Iterator[Scalar]:
+        return fo.values(domain, self.sizes, self._window)
 
     def read(self, term: Term, row: Sequence[Scalar]) -> Scalar:
         """What z3 says of a symbol or a sum whose variables $0, $1, ... have the values `row`."""
@@ -286,13 +307,10 @@ class Solver:
                 self._useful |= dict.fromkeys(own)
                 return Unsatisfiable(tuple(index for index in used if index < len(formulas)), own)
             model = Model(self, solver.model())
-            try:
-                counting = (term for term in formulas if self.translation.needs([term])[1])
-                if all(map(model.value, counting)):
-                    return model
-                missing = self._missing_laws(model, formulas, sums, laws)
-            except TypeError:
-                return Undecided("a formula has both sums and quantifiers over all integers")
+            counting = (term for term in formulas if self.translation.needs([term])[1])
+            if all(map(model.value, counting)):
+                return model
+            missing = self._missing_laws(model, formulas, sums, laws)
             if not missing:
                 break
             if len(laws) > _LAWS_AT_ONCE << attempt + 3:
@@ -311,7 +329,7 @@ class Solver:
             if part.op is Op.APPLY and self.translation.is_free(part.domain)
             if not part.data.name.startswith(_FEW)
         ]
-        for sort in self.sorts:
+        for sort in (*self.sorts, fo.Numbers()):
             over_sort = [term for term in sums if term.arguments[0].domain == sort]
             observed = [
                 *dict.fromkeys(row for t in over_sort for row in _observed(model, t, constants))
@@ -363,11 +381,11 @@ def _observed(
     free = fo.free_in_order(total)
     # A law is violated or not by what z3 takes the sums inside the summand to be.
     inner = {part: model.read(part, ()) for part in _closed_sums(summand)}
-    for row in islice(product(*(fo.values(x.domain, model.sizes) for x in free)), _MOST_ROWS):
+    for row in islice(product(*(model.values(x.domain) for x in free)), _MOST_ROWS):
         variables = inner | dict(zip(free, row, strict=True))
         summands = tuple(
             model.value(summand, {**variables, member: value})
-            for value in fo.values(member.domain, model.sizes)
+            for value in model.values(member.domain)
         )
         value = model.read(total, row)
         assert isinstance(value, int)

@@ -10,7 +10,7 @@ same object.
 
 import enum
 import itertools
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, TypeAlias, TypeVar, assert_never, cast
@@ -68,15 +68,25 @@ Domain: TypeAlias = Truth | Labels | Members | Numbers | Maybe
 Scalar: TypeAlias = bool | int | str | None
 Sizes: TypeAlias = Mapping[str, int]
 """The number of members of each sort, by its name."""
+Window: TypeAlias = Iterable[int] | None
+"""Finitely many numbers that stand in for all integers. No proof may rest on a window."""
+
+POSITIONS = Numbers(0)
+"""The domain of the length of a list, and of the positions in it."""
 
 
 @dataclass(frozen=True)
 class Symbol:
-    """A state variable or a parameter of an action: a total function, or a constant."""
+    """A state variable or a parameter of an action: a total function, or a constant.
+
+    A symbol that `is_sparse` has infinitely many arguments, but differs from the `default` of its
+    result at only finitely many of them. A set of ints and the items of a list are sparse.
+    """
 
     name: str
     arguments: tuple[Domain, ...]
     result: Domain
+    is_sparse: bool = False
 
     def __hash__(self) -> int:
         return hash(self.name)
@@ -91,7 +101,7 @@ class Symbol:
 
 
 Interpretation: TypeAlias = Mapping[Symbol, Mapping[tuple[Scalar, ...], Scalar]]
-"""The value of each symbol for all its arguments."""
+"""The value of each symbol for all its arguments. A sparse symbol need not list its defaults."""
 
 
 class Op(enum.Enum):
@@ -189,6 +199,26 @@ def number(value: int) -> Term:
 
 
 TRUE, FALSE = literal(True, Truth()), literal(False, Truth())
+
+
+def default(domain: Domain) -> Term:
+    """The value that stands in where there is none."""
+    match domain:
+        case Truth():
+            return FALSE
+        case Labels(names):
+            return literal(names[0], domain)
+        case Numbers(low, high):
+            return number(min(high or 0, 0) if low is None else low)
+        case Members():
+            return literal(0, domain)
+        case Maybe():
+            return literal(None, domain)
+
+
+def is_infinite(domain: Domain) -> bool:
+    inner = domain.inner if isinstance(domain, Maybe) else domain
+    return isinstance(inner, Numbers) and None in (inner.low, inner.high)
 
 
 def variable(name: str, domain: Domain) -> Term:
@@ -492,8 +522,9 @@ def closed(formula: Term) -> Term:
     return formula
 
 
-def values(domain: Domain, sizes: Sizes) -> Iterator[Scalar]:
-    """Yields every value of the domain. Raises `TypeError` for numbers without a bound."""
+def values(domain: Domain, sizes: Sizes, window: Window = None) -> Iterator[Scalar]:
+    """Yields every value of the domain. An infinite domain has only the numbers in the `window`,
+    and raises `TypeError` without one."""
     match domain:
         case Truth():
             yield from (False, True)
@@ -501,13 +532,17 @@ def values(domain: Domain, sizes: Sizes) -> Iterator[Scalar]:
             yield from names
         case Members(name):
             yield from range(sizes[name])
-        case Numbers(low, high):
-            if low is None or high is None:
-                raise TypeError("unbounded integers cannot be enumerated")
+        case Numbers(int(low), int(high)):
             yield from range(low, high + 1)
+        case Numbers(low, high):
+            if window is None:
+                raise TypeError("unbounded integers cannot be enumerated")
+            yield from (
+                n for n in window if (low is None or low <= n) and (high is None or n <= high)
+            )
         case Maybe(inner):
             yield None
-            yield from values(inner, sizes)
+            yield from values(inner, sizes, window)
         case _:
             assert_never(domain)
 

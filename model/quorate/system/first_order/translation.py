@@ -1,13 +1,14 @@
 """Translates first-order terms to SMT-LIB, with a free sort for each sort that has no fixed size.
 
 Every finite model of a formula is a model of its translation, so `unsat` holds for every size. With
-all sizes fixed, the translation is exact.
+all sizes fixed and no sum over the integers, the translation is exact.
 
 - Labels and the members of a fixed sort are enumerations, and binders over them are written out.
 - A `Maybe` is a Boolean and a value, which keeps formulas in or near EPR.
 - The order of a sort is a relation with the axioms of a total order.
 - MIN and MAX are functions of their free variables, with axioms that hold since sorts are finite.
 - A sum over a free sort is such a function without axioms; `counting.laws` has what is true of it.
+- The same goes for MIN, MAX and sums over the integers, if they have finitely many terms.
 
 Names in the text are made here. Nothing that a user or a certificate wrote reaches a solver.
 """
@@ -20,6 +21,7 @@ from typing import NamedTuple, assert_never
 
 from quorate.system.counting.laws import split
 from quorate.system.first_order import terms as fo
+from quorate.system.first_order.finiteness import has_finite_support
 from quorate.system.first_order.terms import (
     Domain,
     Labels,
@@ -82,10 +84,10 @@ def _skolemized(formula: Term, first: int) -> tuple[Term, int]:
 @fo.memoized
 def within_bounds(symbol: Symbol) -> Term:
     """A formula saying that all values of the symbol are within its bounds."""
-    return fo.closed(_within(symbol(*symbol.parameters), symbol.result))
+    return fo.closed(within(symbol(*symbol.parameters), symbol.result))
 
 
-def _within(term: Term, domain: Domain) -> Term:
+def within(term: Term, domain: Domain) -> Term:
     match domain:
         case Numbers(low, high):
             return fo.and_(
@@ -93,7 +95,7 @@ def _within(term: Term, domain: Domain) -> Term:
                 fo.TRUE if high is None else fo.not_(fo.less(fo.number(high), term)),
             )
         case Maybe(Numbers(low, high) as inner):
-            return _within(fo.or_else(term, fo.number((high or 0) if low is None else low)), inner)
+            return within(fo.or_else(term, fo.number((high or 0) if low is None else low)), inner)
         case _:
             return fo.TRUE
 
@@ -157,6 +159,8 @@ class Translation:
             if term in seen:
                 continue
             seen.add(term)
+            if term.op in (Op.SUM, Op.MIN, Op.MAX) and not has_finite_support(term):
+                raise UntranslatableError(f"a {term.op.value} runs over infinitely many numbers")
             if term.op is Op.SUM:
                 sums.append(fo.generalized(term))
             elif term.op in (Op.MIN, Op.MAX):
@@ -197,6 +201,11 @@ class Translation:
         if self.is_free(domain):
             body = self.expanded(body)
             return split(bound, body) if op is Op.SUM else fo.bind(op, bound, body)
+        if op is Op.SUM and fo.is_infinite(domain):
+            # The laws compare only sums over one domain, so its bounds become a condition.
+            number = fo.fresh(Numbers())
+            summand = self.expanded(fo.substituted(body, {bound: number}))
+            return split(number, fo.if_(within(number, domain), summand, fo.number(0)))
         if isinstance(domain, Numbers):
             most = _MOST_SUMMANDS if op is Op.SUM else _FEW
             if domain.low is None or domain.high is None or domain.high - domain.low >= most:
@@ -254,7 +263,7 @@ class Translation:
                 return Text(_if(texts[0].present, *values))
             case Op.FORALL | Op.EXISTS:
                 bound = term.arguments[0]
-                guard = _within(bound, bound.domain)
+                guard = within(bound, bound.domain)
                 body = values[1]
                 if guard is not fo.TRUE:
                     body = _call(
@@ -438,9 +447,6 @@ def _is_least(member: Term) -> Term:
 def _extremum(term: Term) -> Term:
     """The axiom that a minimum or maximum is None or one of the values, with no value beyond it."""
     bound, body = term.arguments
-    counted = bound.domain.inner if isinstance(bound.domain, Maybe) else bound.domain
-    if isinstance(counted, Numbers) and None in (counted.low, counted.high):
-        raise UntranslatableError(f"a {term.op.value} runs over infinitely many numbers")
     assert isinstance(term.domain, Maybe)
     none = fo.literal(None, term.domain)
     unused = Symbol(f"{RESERVED}unused", (), term.domain.inner)()
