@@ -297,7 +297,8 @@ class Claims:
                     f"its description is not confirmed; the current description is: {now.sentence}"
                 )
         try:
-            model, today = self._model(query.claim.scenario)
+            scenario = query.claim.scenario
+            model, today = _slice_model(scenario, stored) or self._model(scenario)
             asked: Any = query.asks(model)
             property_ = (
                 property_data(asked) if isinstance(today, StoredSystem) else claim_data(asked)
@@ -372,11 +373,22 @@ class Claims:
         if scenario not in self._built:
             self._built.clear()
             model = scenario.model()
-            if isinstance(scenario, SpecScenario) and isinstance(model, PythonModel):
-                model = scenario.slice_model or model
             stored = model.stored if isinstance(model, AnySizeModel) else StoredSystem(model.system)
             self._built[scenario] = (model, stored)
         return self._built[scenario]
+
+
+def _slice_model(
+    scenario: Scenario, stored: StoredSystem | StoredFirstOrderSystem
+) -> tuple[Model, StoredSystem | StoredFirstOrderSystem] | None:
+    """Return the first-order model in which a spec that is not grounded was proved."""
+    if not (isinstance(scenario, SpecScenario) and isinstance(stored, StoredFirstOrderSystem)):
+        return None
+    if scenario.not_compiled:
+        for model in (scenario.general_slice_model, scenario.slice_model):
+            if model and model.fixed == stored.fixed:
+                return model, model.stored
+    return None
 
 
 def _holds_claims(file: Path) -> bool:

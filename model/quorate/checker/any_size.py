@@ -31,6 +31,7 @@ from quorate.system.first_order.terms import (
     not_,
 )
 from quorate.system.first_order.translation import UntranslatableError
+from quorate.system.first_order.windows import is_unbounded
 
 INDUCTION = "induction"
 
@@ -79,7 +80,8 @@ class AnySizeProver:
         try:
             for lemmas, engine, seconds in self._proposals(claim):
                 # z3 shows far sooner that a claim follows than that each step keeps it.
-                follows = engine == INFERENCE and all(self._imply(lemmas, x) for x in own)
+                may_follow = engine == INFERENCE or is_unbounded(x.formula for x in lemmas)
+                follows = may_follow and all(self._imply(lemmas, x) for x in own)
                 invariant = _distinct(lemmas if follows else (*lemmas, *own))
                 key = tuple(lemma.formula for lemma in invariant)
                 if key in errors:
@@ -136,6 +138,8 @@ class AnySizeProver:
         return lambda: self.remaining_seconds() - kept
 
     def _imply(self, lemmas: Sequence[Invariant], claim: Invariant) -> bool:
+        if any(lemma.formula is claim.formula for lemma in lemmas):
+            return True
         solver = Solver(self.model.first_order.sorts, self.model.fixed)
         formulas = (not_(claim.formula), *(lemma.formula for lemma in lemmas))
         answer = solver.check(formulas, self.remaining_seconds() / 4, _IMPLICATION_ATTEMPTS)

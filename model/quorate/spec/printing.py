@@ -9,7 +9,7 @@ from hashlib import sha256
 from itertools import count, permutations
 from typing import assert_never
 
-from quorate.spec.compiler import CompiledSpec
+from quorate.spec.compiler import CompiledSpec, logic
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import Domain, Maybe, Members, Numbers, Op, Term
 
@@ -35,6 +35,8 @@ def lemma_source(spec: CompiledSpec, formula: Term) -> tuple[str, str]:
         names[bound] = printer.unused_name(bound.domain, names)
         parameters.append(f"{names[bound]}: {annotation}")
     tree = _Simplifier().visit(ast.parse(printer.text(formula, names), mode="eval")).body
+    if any(symbol.is_sparse for symbol in formula.symbols):
+        tree = _Guarded().visit(tree)
     body = f"    return {_unparsed(tree)}"
     words = [*dict.fromkeys(re.findall(r"self\.(\w+)", body))][:2] or ["lemma"]
     name = "_".join([*words, sha256(f"{parameters}{body}".encode()).hexdigest()[:4]])
@@ -128,6 +130,41 @@ class _Simplifier(ast.NodeTransformer):
         return ast.BoolOp(node.op, operands)
 
 
+class _Guarded(ast.NodeTransformer):
+    """Writes `log[n]` for `log[n] if 0 <= n < len(log) else 0`, after a test of that condition."""
+
+    def __init__(self, known: frozenset[str] = frozenset()) -> None:
+        self._known = known
+
+    def visit_BoolOp(self, node: ast.BoolOp) -> ast.AST:
+        known, operands = self._known, list[ast.expr]()
+        for operand in node.values:
+            simple = _Guarded(known).visit(operand)
+            passed = simple if isinstance(node.op, ast.And) else ast.UnaryOp(ast.Not(), simple)
+            facts = _facts(_Simplifier().visit(passed))
+            if not (operands and facts <= known):
+                operands.append(simple)
+            known |= facts
+        return ast.BoolOp(node.op, operands) if operands[1:] else operands[0]
+
+    def visit_IfExp(self, node: ast.IfExp) -> ast.AST:
+        return self.generic_visit(node.body if _facts(node.test) <= self._known else node)
+
+
+def _facts(condition: ast.expr) -> frozenset[str]:
+    """Return the conjuncts of a condition as text, with `a >= b` as `b <= a`."""
+    match condition:
+        case ast.BoolOp(ast.And(), operands):
+            return frozenset[str]().union(*map(_facts, operands))
+        case ast.Compare(low, [first, second], [middle, high]):
+            return _facts(ast.Compare(low, [first], [middle])) | _facts(
+                ast.Compare(middle, [second], [high])
+            )
+        case ast.Compare(left, [ast.GtE()], [right]):
+            condition = ast.Compare(right, [ast.LtE()], [left])
+    return frozenset({ast.unparse(condition)})
+
+
 class _Printer:
     def __init__(self, spec: CompiledSpec) -> None:
         self._spec = spec
@@ -187,7 +224,9 @@ class _Printer:
         bound, body = term.arguments
         name = self.unused_name(bound.domain, names)
         names = {**names, bound: name}
-        loop = f"for {name} in {self._values(bound.domain)}"
+        length = _length_in(term)
+        items = f"range({self.text(length, names)})" if length else self._values(bound.domain)
+        loop = f"for {name} in {items}"
         if term.op in (Op.FORALL, Op.EXISTS):
             return f"{'all' if term.op is Op.FORALL else 'any'}({self.text(body, names)} {loop})"
         if term.op is Op.SUM and body is fo.number(1) and isinstance(bound.domain, Members):
@@ -216,6 +255,18 @@ class _Printer:
                 return f"({', '.join(spelt)},)"
             case _:
                 assert_never(domain)
+
+
+def _length_in(quantifier: Term) -> Term | None:
+    """Return the bound of a quantifier that is only about the positions below that bound."""
+    position, body = quantifier.arguments
+    if position.domain != fo.POSITIONS or quantifier.op not in (Op.FORALL, Op.EXISTS):
+        return None
+    for part in logic.conjuncts(body if quantifier.op is Op.EXISTS else fo.not_(body)):
+        is_bound = part.op is Op.LESS and part.arguments[0] is position
+        if is_bound and position not in part.arguments[1].free:
+            return part.arguments[1]
+    return None
 
 
 def _stands_for_nothing(default: Term) -> bool:

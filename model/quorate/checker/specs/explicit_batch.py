@@ -34,7 +34,7 @@ from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
 from quorate.spec.language import ANY, LIVENESS, Role
 from quorate.system import ActionKind, Refuted, Unknown
 from quorate.system.cpu_time import countdown
-from quorate.system.first_order.terms import Invariant, Sizes, or_
+from quorate.system.first_order.terms import TRUE, Invariant, Sizes, or_
 
 TURNS = ((0.7, 2.0), (4.0, math.inf))
 """The seconds that the symbolic engines and then the search get in each of their first turns."""
@@ -125,17 +125,31 @@ class ExplicitBatch:
 
         The search gets all its time first, unless the state seems to grow without end.
         """
-        started, proof = time.monotonic(), None
-        if not self._searched_for and self._seems_endless:
-            result = self._result(query)
-            if result.is_undecided and (proof := self._by_invariants(query, prove)):
-                result = proof
-            if not result.is_undecided or query.expectation is Expectation.OPEN:
+        started, proof, scenario = time.monotonic(), None, query.claim.scenario
+        assert isinstance(scenario, SpecScenario)
+
+        def by_invariants(model: AnySizeSpecModel | None, share: float) -> Result | None:
+            if model is None or method_of(query) not in model.properties:
+                return None
+            self.begins()
+            return prove(model, share * self.seconds)
+
+        if self._seems_endless and self.python.has_run_out:
+            if not (result := self._result(query)).is_undecided:
                 return _finished(result, started)
+            proof = by_invariants(scenario.general_slice_model or scenario.slice_model, SHARE)
+            if proof and not proof.is_undecided:
+                return _finished(proof, started)
+            if query.expectation is Expectation.OPEN:  # A warning is not worth the whole search.
+                model = scenario.slice_model if query.claim.is_warning else None
+                if model and model.slice and model.slice.is_whole:
+                    result = _without_deadlock(query, model.slice.spec, model.fixed) or result
+                return _finished(result, started)
+            proof = None if scenario.general_slice_model else proof
         result = self._searched_up_to(query, self.seconds, walks=True)
-        if is_open(result) and self.python.has_run_out:
-            proof = proof or self._by_invariants(query, prove)
-            result = self._combined(result, proof) if proof else result
+        if is_open(result) and self.python.has_run_out and (model := scenario.slice_model):
+            proof = proof or by_invariants(model, 1 / 8)
+            result = self._combined(result, proof, model) if proof else result
         return _finished(result, started)
 
     @cached_property
@@ -146,17 +160,8 @@ class ExplicitBatch:
         self.python.search(countdown(self.seconds / 16), _BEFORE_INVARIANTS)
         return self.python.seems_endless()
 
-    def _by_invariants(self, query: Query, prove: _Prover) -> Result | None:
-        model = _slice_model(query)
-        if model is None or method_of(query) not in model.properties:
-            return None
-        self.begins()
-        return prove(model, self.seconds / (1 if self._seems_endless else 8))
-
-    def _combined(self, searched: Result, proof: Result) -> Result:
+    def _combined(self, searched: Result, proof: Result, model: AnySizeSpecModel) -> Result:
         """Return the proof, or else say why both the search and the proof have failed."""
-        model = _slice_model(searched.query)
-        assert model is not None
         if not proof.is_undecided:
             return proof
         if not (model.slice and model.slice.is_whole):
@@ -255,21 +260,11 @@ class ExplicitBatch:
         return _proved(self._any_size, query, general.property_of(method_of(query)))
 
     def _deadlock_warning(self, query: Query) -> Result:
-        """Search briefly, and then try to prove from the lemmas that some action is enabled."""
+        """Search briefly, and then try a proof."""
         result, model = self._searched(query, self.seconds, WARNING), query.model()
         if not result.is_undecided or not isinstance(model, SpecModel):
             return result
-        system, sizes = model.compiled.system, model.grounding.sizes
-        guards = []
-        for action in (a for a in system.actions if a.kind is not ActionKind.FAULT):
-            if not any(parameter.arguments for parameter in action.parameters):
-                guard = action.guard
-                for parameter in action.parameters:
-                    guard = for_some(parameter, guard, sizes)
-                guards.append(guard)
-        prover = AnySizeProver(AnySizeModel(system, {}, sizes, has_all_lemmas=True), countdown(0.5))
-        proof = _proved(prover, query, Invariant(NO_DEADLOCK, or_(*guards)))
-        return result if proof.is_undecided else proof
+        return _without_deadlock(query, model.compiled, model.grounding.sizes) or result
 
     def _compared(self, query: Query, result: Result) -> Result:
         """A proof about what the compiler has made must not contradict a brief search, which would
@@ -333,9 +328,20 @@ def _finished(result: Result, started: float) -> Result:
     return replace(result, seconds=time.monotonic() - started)
 
 
-def _slice_model(query: Query) -> AnySizeSpecModel | None:
-    assert isinstance(query.claim.scenario, SpecScenario)
-    return query.claim.scenario.slice_model
+def _without_deadlock(query: Query, spec: CompiledSpec, sizes: Sizes) -> Result | None:
+    """Try to prove from the lemmas that some action is always enabled."""
+    guards = []
+    for action in (a for a in spec.system.actions if a.kind is not ActionKind.FAULT):
+        if not any(parameter.arguments for parameter in action.parameters):
+            guard = action.guard
+            for parameter in action.parameters:
+                guard = for_some(parameter, guard, sizes)
+            guards.append(guard)
+    is_enabled = or_(*guards)
+    system = replace(spec.system, lemmas=()) if is_enabled is TRUE else spec.system
+    prover = AnySizeProver(AnySizeModel(system, {}, sizes, has_all_lemmas=True), countdown(0.5))
+    proof = _proved(prover, query, Invariant(NO_DEADLOCK, is_enabled))
+    return None if proof.is_undecided else proof
 
 
 def with_failed_step(result: Result, spec: CompiledSpec, fixed: Sizes, seconds: float) -> Result:

@@ -344,6 +344,13 @@ class SpecScenario:
         return replace(self, errors=has_all_errors).first_order_model()
 
     @cached_property
+    def general_slice_model(self) -> AnySizeSpecModel | None:
+        """The same with any size for each sort that lists `q.ANY`, which z3 often finds easier."""
+        free = {sort.__name__: ANY for sort in self.instance.sorts if ANY in sort.sizes}
+        instance = replace(self.instance, sizes={**self.instance.sizes, **free})
+        return replace(self, instance=instance).slice_model if free else None
+
+    @cached_property
     def _model(self) -> SpecModel:
         return SpecModel(self.instance, self.errors, self.without)
 

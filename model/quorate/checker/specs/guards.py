@@ -65,7 +65,9 @@ def unneeded_guards(
     first: dict[type, SpecSubject] = {}
     for result in results:
         scenario = result.claim.scenario
-        is_compiled = isinstance(scenario, SpecScenario) and not scenario.not_compiled
+        is_compiled = isinstance(scenario, SpecScenario) and not (
+            scenario.not_compiled or scenario.slice
+        )
         if (
             isinstance(scenario, SpecScenario)
             and is_compiled

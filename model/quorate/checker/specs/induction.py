@@ -19,11 +19,12 @@ from quorate.spec.types import UnsupportedType
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import is_listed, rows
 from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
-from quorate.system.first_order.translation import UntranslatableError, within
+from quorate.system.first_order.translation import UntranslatableError
+from quorate.system.first_order.windows import confined, narrowed
 
 LARGEST_SIZE = 32
 _ATTEMPTS = 4
-_WINDOWS = (range(2), range(3), range(-1, 5), range(-1, 9))
+_WINDOWS = (range(2), range(3), range(-1, 5))
 """The positions and the ints that unbounded collections may have, from the simplest upwards."""
 _FEW_CELLS = 100
 
@@ -52,10 +53,9 @@ class _Goal:
     formulas: tuple[fo.Term, ...]
     window: range | None = None
 
-    def confined(self, symbols: Sequence[fo.Symbol], window: range) -> "_Goal":
-        """Keep the collections within a window, because a solver may make a set infinite."""
-        limits = (_is_confined(symbol, window) for symbol in (*symbols, *self.action.parameters))
-        return replace(self, formulas=(*self.formulas, fo.and_(*limits)), window=window)
+    def within(self, window: range) -> "_Goal":
+        formulas = tuple(narrowed(confined(formula, window), window) for formula in self.formulas)
+        return replace(self, formulas=formulas, window=window)
 
 
 @dataclass(frozen=True)
@@ -118,7 +118,7 @@ class StepFinder:
         variables = self.spec.system.variables
         symbols = (*variables, *(symbol for goal in goals for symbol in goal.action.parameters))
         if any(fo.is_infinite(domain) for symbol in symbols for domain in symbol.arguments):
-            goals = [goal.confined(variables, window) for window in _WINDOWS for goal in goals]
+            goals = [goal.within(window) for window in _WINDOWS for goal in goals]
 
         def at(sizes: fo.Sizes) -> tuple[_Goal, Model] | None:
             solver = Solver(sorts, {**sizes, **self.fixed})
@@ -157,8 +157,8 @@ class StepFinder:
             if not symbol.is_sparse or len(every) <= _FEW_CELLS:
                 return every
             used = [cell for cell in every if is_listed(symbol, model.value(cell))]
-            is_used = (fo.and_(*map(fo.equal, symbol.parameters, cell.arguments)) for cell in used)
-            chosen.append(_has_default_unless(symbol, fo.or_(*is_used)))
+            absent = fo.default(symbol.result)
+            chosen.append(fo.and_(*(fo.equal(cell, absent) for cell in every if cell not in used)))
             return used
 
         cells = {
@@ -220,25 +220,6 @@ class StepFinder:
 def _error_in_property(python: Debugger, states: Sequence[SpecState]) -> Violation | None:
     violations = (python.violation(method, states) for method in python.instance.with_role(*SAFETY))
     return next((violation for violation in violations if violation and violation.error), None)
-
-
-def _is_confined(symbol: fo.Symbol, window: range) -> fo.Term:
-    limits, numbers = [], fo.Numbers(window[0], window[-1])
-    if symbol.result == fo.POSITIONS:
-        limits.append(fo.closed(within(symbol(*symbol.parameters), fo.Numbers(0, window.stop))))
-    if symbol.is_sparse:
-        inside = (
-            within(key, fo.Maybe(numbers) if isinstance(key.domain, fo.Maybe) else numbers)
-            for key in symbol.parameters
-            if fo.is_infinite(key.domain)
-        )
-        limits.append(_has_default_unless(symbol, fo.and_(*inside)))
-    return fo.and_(*limits)
-
-
-def _has_default_unless(symbol: fo.Symbol, condition: fo.Term) -> fo.Term:
-    is_default = fo.equal(symbol(*symbol.parameters), fo.default(symbol.result))
-    return fo.closed(fo.or_(condition, is_default))
 
 
 def _cells(symbol: fo.Symbol, sizes: fo.Sizes, window: fo.Window) -> Iterator[fo.Term]:

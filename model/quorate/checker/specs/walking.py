@@ -18,6 +18,8 @@ from quorate.workers.race import announce
 TOO_DEEP = "a value in the state is nested too deeply; bound its depth"
 _LENGTHS = (32, 64, 64, 128, 512)
 """Each walk has one of these limits, because the depth of a bug is not known."""
+_LONGEST_WALK = 1.0
+"""In seconds. Only a walk on which the state keeps growing takes that long."""
 _BETWEEN_ANNOUNCEMENTS = 200
 _GROWTH, _GROWTH_WORK = 10, 2500
 """A spec seems endless if a list or an int grows by this much, within this many calls."""
@@ -55,7 +57,7 @@ class Walker:
 
     def _walk_once(self, wanted: set[str]) -> set[str]:
         start, length = self._random.randrange(len(self._starts)), self._random.choice(_LENGTHS)
-        walk = self._walks.take(self._starts[start], length, wanted, self._random)
+        walk = self._walks.take(self._starts[start], length, wanted, self._random, _LONGEST_WALK)
         self.count += 1
         if self.count % _BETWEEN_ANNOUNCEMENTS == 0:
             announce(f"{ENGINE}, {self.count:,} random walks")

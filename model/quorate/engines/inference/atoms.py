@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import combinations, permutations, product
 from typing import NamedTuple
 
@@ -19,6 +19,7 @@ from quorate.system.first_order.terms import (
     Term,
     Truth,
 )
+from quorate.system.first_order.translation import within
 
 _MOST_PARAMETERS = 4
 """Of an atom that is more than a variable of the system. Each multiplies its instances."""
@@ -145,6 +146,7 @@ class Vocabulary:
         self._system, self._state = system, frozenset(system.variables)
         self._changing = {symbol for action in system.actions for symbol in action.updates}
         self._terms = list(subterms([*properties, *formulas(system)]))
+        self._lengths = _lengths(system)
         self._atoms: dict[Term, Atom] = {}
         self._levels: list[tuple[Atom, ...]] = []
 
@@ -166,6 +168,7 @@ class Vocabulary:
         absent = [_is_none(term) for term in unwrapped if term.free <= formula.free]
         formula = fo.and_(*map(fo.not_, absent[::-1]), formula)
         formula = fo.substituted(formula, {}, {s: fo.fresh(s.result) for s in inputs})
+        formula = _over_all_integers(self._within_lists(formula))
         free = _free(formula)
         if len(free) > _MOST_PARAMETERS and cost:
             return
@@ -177,11 +180,22 @@ class Vocabulary:
             if case.op is not Op.LITERAL:
                 self._atoms.setdefault(case, Atom(case, tuple(names.values()), cost))
 
+    def _within_lists(self, formula: Term) -> Term:
+        """Add the condition that each list item which the formula reads exists."""
+        conditions = []
+        for item in subterms([formula]):
+            if item.op is Op.APPLY and item.data in self._lengths and item.free <= formula.free:
+                length = self._lengths[item.data]
+                *keys, position = item.arguments[: len(length.arguments) + 1]
+                conditions += [within(position, fo.POSITIONS), fo.less(position, length(*keys))]
+        return fo.and_(*conditions, formula)
+
     def _add_quantifier_free(self) -> None:
         applied = [_applied(symbol) for symbol in self._system.variables]
         domains: dict[Domain, None] = dict.fromkeys(self._system.sorts)
         for symbol in self._system.variables:
-            domains |= {_inner(d): None for d in symbol.arguments if _is_number(d)}
+            numbers = (_inner(domain) for domain in symbol.arguments if _is_number(domain))
+            domains |= dict.fromkeys(Numbers() if fo.is_infinite(d) else d for d in numbers)
         for term in applied:
             if isinstance(term.domain, Truth):
                 self._add(term, 0)
@@ -195,11 +209,19 @@ class Vocabulary:
             self._compare(fo.fresh(domain), fo.fresh(domain))
         values = [t for t in applied if isinstance(_inner(t.domain), Members | Numbers)]
         literals = constants([*self._terms, self._system.initial])
+        literals += [fo.number(0)] if Numbers() in domains else []
         variables = [fo.fresh(domain) for domain in domains]
+        keys = _used_as_keys(self._terms, self._system)
+        self._unlike_keys = [t for t in values if t.data not in keys and Numbers() in domains]
         for left, right in (
-            *product(values, variables),
+            *(
+                (value, variable)
+                for value, variable in product(values, variables)
+                if variable.domain != Numbers() or value not in self._unlike_keys
+            ),
             *combinations(values, 2),
             *((term, _applied(term.data)) for term in values if term.arguments),
+            *((term, _at_other_position(term)) for term in values if term.data in self._lengths),
             *product([*values, *variables], literals),
         ):
             self._compare(left, right)
@@ -240,10 +262,14 @@ class Vocabulary:
         if domain != _inner(right.domain) and not (_is_number(domain) and _is_number(right.domain)):
             return
         cost = int(bool(left.symbols and right.symbols))
+        if left.data in self._lengths and right.op is Op.LITERAL and right.data:
+            cost = 2  # Comparing each item with a number can imitate the order of a few items.
         if isinstance(left.domain, Maybe) or isinstance(right.domain, Maybe):
             self._add(fo.equal(_maybe(left), _maybe(right)), cost)
         else:
-            self._add(fo.equal(left, right), cost)
+            # Excluding one of infinitely many keys or positions rarely helps, unlike a bound.
+            is_key = any(t.op is Op.VARIABLE and t.domain == Numbers() for t in (left, right))
+            self._add(fo.equal(left, right), cost + is_key)
         if isinstance(domain, Members) and not domain.ordered:
             return
         for low, high in ((left, right), (right, left)):
@@ -292,6 +318,12 @@ class Vocabulary:
         for term in (*self._terms, *subterms(descriptions)):
             if self._is_atomic(term) and not _is_simple(term):
                 self._add(term, 2)
+        for value in self._unlike_keys:
+            self._compare(value, fo.fresh(Numbers()))
+        for item in map(_applied, self._system.variables):
+            if item.data.arguments[-1:] == (fo.POSITIONS,) and isinstance(item.domain, Maybe):
+                has = fo.equal(item, fo.some(fo.fresh(item.domain.inner)))
+                self._add(fo.bind(Op.EXISTS, item.arguments[-1], self._within_lists(has)), 2)
 
     def _add_new_quantified(self) -> None:
         sets = list(self._sets(a for a in self._plain if a.formula.op is Op.APPLY))
@@ -307,6 +339,56 @@ class Vocabulary:
                 for both in (fo.and_(formula, shared), fo.and_(formula, fo.not_(shared))):
                     if both.symbols & self._changing and len(both.free) <= _MOST_PARAMETERS:
                         self._add(fo.bind(Op.EXISTS, member, both), 4)
+
+
+def _used_as_keys(terms: Sequence[Term], system: FirstOrderSystem) -> set[Symbol | None]:
+    """Return the symbols whose values may be copied to, or compared with, a key or a position.
+
+    Comparing any other number with a position gives lemmas that hold only by accident.
+    """
+
+    @cache
+    def sources(*parts: Term) -> set[Symbol | None]:
+        """None stands for a key or a position."""
+        found = set[Symbol | None]()
+        for part in (part for part in parts if _is_number(part.domain)):
+            if part.op in (Op.APPLY, Op.VARIABLE):
+                found.add(part.data if part.op is Op.APPLY else None)
+            else:
+                found |= sources(*part.arguments[part.op in fo.BINDERS :])
+        return found
+
+    groups = [sources(*term.arguments) for term in terms if term.op in (Op.EQUAL, Op.LESS)]
+    groups += ({None, *sources(*term.arguments)} for term in terms if term.op is Op.APPLY)
+    groups += ({s, *sources(value)} for a in system.actions for s, value in a.updates.items())
+    keys: set[Symbol | None] = {None}
+    while joined := [group for group in groups if group & keys and group - keys]:
+        keys.update(*joined)
+    return keys
+
+
+def _lengths(system: FirstOrderSystem) -> dict[Symbol, Symbol]:
+    """Map each symbol for the items of a list to that for its length, as the lemmas relate them."""
+    lengths: dict[Symbol, Symbol] = {}
+    for binder in subterms(lemma.formula for lemma in system.lemmas):
+        if binder.op is Op.FORALL and (position := binder.arguments[0]).domain == fo.POSITIONS:
+            uses = [term for term in subterms([binder]) if position in term.arguments]
+            limits = [term.arguments[1] for term in uses if term.op is Op.LESS]
+            for item, limit in product(uses, limits):
+                keys = (*limit.arguments, position)
+                if item.op is limit.op is Op.APPLY and item.arguments[: len(keys)] == keys:
+                    lengths.setdefault(item.data, limit.data)
+    return lengths
+
+
+def _over_all_integers(formula: Term) -> Term:
+    """Let positions range over all integers, so that one variable can be a position and a key."""
+    for variable in _free(formula):
+        if isinstance(variable.domain, Numbers) and fo.is_infinite(variable.domain):
+            number = fo.fresh(Numbers())
+            renamed = fo.substituted(formula, {variable: number})
+            formula = fo.and_(within(number, variable.domain), renamed)
+    return formula
 
 
 def _is_of_quorum(term: Term) -> bool:
@@ -375,6 +457,10 @@ def _is_simple(formula: Term) -> bool:
 
 def _applied(symbol: Symbol) -> Term:
     return symbol(*map(fo.fresh, symbol.arguments))
+
+
+def _at_other_position(item: Term) -> Term:
+    return fo.substituted(item, {item.arguments[-1]: fo.fresh(item.arguments[-1].domain)})
 
 
 def _inner(domain: Domain) -> Domain:

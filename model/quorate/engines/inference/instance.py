@@ -107,9 +107,10 @@ class Frame:
         match op:
             case Op.APPLY:
                 table, choices = self.tables[term.data], []
+                first = self._values(term.domain)[0]
+                outside = {fo.default(term.domain).data if term.data.is_sparse else first: TRUE}
                 for row in product(*(part.items() for part in parts)):
                     chosen = graph.all(signal for _, signal in row)
-                    outside = {self._values(term.domain)[0]: TRUE}
                     choices.append((chosen, table.get(tuple(value for value, _ in row), outside)))
                 return self.chosen(choices)
             case Op.NOT:
@@ -189,7 +190,7 @@ class Instance:
         literals += (term for term in values if term.op is Op.LITERAL)
         numbers = [term.data for term in literals if isinstance(term.domain, Numbers)]
         self._numbers = {*range(-1, reach + 2), *(n + d for n in numbers for d in (-1, 0, 1))}
-        self._values: dict[Domain, tuple[Scalar, ...]] = {}
+        self._values: dict[Domain, tuple[Scalar, ...]] = {fo.POSITIONS: (*range(reach + 2),)}
         self._elements: dict[Domain, range] = {}
         self.element_values: list[Scalar] = []
         self._signals: dict[Atom, Mapping[tuple[int, ...], Signal]] = {}
@@ -256,6 +257,7 @@ class Instance:
         frame = Frame(self, {**self.now.tables, **inputs})
         guard, writes = frame.holds(action.guard, {}), {}
         for symbol, update in action.updates.items():
+            guard = self.graph.both(guard, self._stays_inside(symbol, update, frame))
             for row, latches in self.now.tables[symbol].items():
                 cases = frame.cases(update, dict(zip(symbol.parameters, row, strict=True)))
                 outside = self.graph.any(s for value, s in cases.items() if value not in latches)
@@ -266,6 +268,20 @@ class Instance:
         scalars = {symbol: table for symbol, table in inputs.items() if not symbol.arguments}
         tables = {symbol: table for symbol, table in inputs.items() if symbol.arguments}
         return Step(action.name, frame, _groups(scalars), _groups(tables), guard, writes)
+
+    def _stays_inside(self, symbol: Symbol, update: Term, frame: Frame) -> Signal:
+        """Whether a step adds no item to a set that is just beyond the numbers of the instance."""
+        if not (symbol.is_sparse and isinstance(symbol.result, Truth)):
+            return TRUE
+        margin = sorted({n + d for n in self._numbers for d in (-1, 1)} - self._numbers)
+        added = []
+        for place, domain in enumerate(symbol.arguments):
+            if domain == Numbers():
+                columns: list[Sequence[Scalar]] = [*map(self.values, symbol.arguments)]
+                columns[place] = margin
+                keys = (dict(zip(symbol.parameters, r, strict=True)) for r in product(*columns))
+                added += [frame.holds(update, row) for row in keys]
+        return self.graph.any(added) ^ 1
 
 
 def _groups(tables: Tables) -> tuple[tuple[Signal, ...], ...]:

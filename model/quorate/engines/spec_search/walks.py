@@ -17,6 +17,7 @@ from quorate.spec.interpreter import SpecState
 from quorate.spec.language import Role
 from quorate.spec.order.runs import OrderMatters
 from quorate.spec.weights import Weights
+from quorate.system.cpu_time import countdown
 
 MOST_CALLS, MOST_KEYS = 250_000, 2000
 """Past these limits, the next walk starts with an empty cache, which bounds the memory.
@@ -27,7 +28,7 @@ _REMEMBERED_STATES = 65_536
 _FIRST_STEPS, _STEPS_PER_STEP = 5000, 20
 """How many steps may be computed at first, and for each step that is taken."""
 _SHORTENING_WORK = 200_000
-_BETWEEN_REFRESHES = 1000
+_BETWEEN_REFRESHES, _BETWEEN_CLOCK_READINGS = 1000, 8
 _RAISES, _ACTION = Outcome.RAISES, Role.ACTION
 
 _Result = TypeVar("_Result")
@@ -108,22 +109,37 @@ class Walks:
         """The effort so far, which is the same on every machine."""
         return self._calls.count + self._followed
 
-    def take(self, start: SpecState, length: int, wanted: Collection[str], random: Random) -> Walk:
-        """Take at most `length` random steps, and stop as soon as a `wanted` name is shown."""
+    def take(
+        self,
+        start: SpecState,
+        length: int,
+        wanted: Collection[str],
+        random: Random,
+        seconds: float = math.inf,
+    ) -> Walk:
+        """Take at most `length` random steps, and stop as soon as a `wanted` name is shown.
+
+        The walk also ends after about so many `seconds`, because steps get slower as a state grows.
+        """
         if self._calls.count // 2 > MOST_CALLS or self._calls.layout.key_count > MOST_KEYS:
             self._restart()
-        return self._retrying(lambda: self._take(start, length, frozenset(wanted), random))
+        return self._retrying(lambda: self._take(start, length, frozenset(wanted), random, seconds))
 
     def _first_visit(self, state: State) -> _Visited:
         rules, actions = self._rules, self._untried.copy()
         return _Visited(state, rules.of_states.results(state), rules.is_within(state), actions)
 
-    def _take(self, start: SpecState, length: int, wanted: frozenset[str], random: Random) -> Walk:
+    def _take(
+        self, start: SpecState, length: int, wanted: frozenset[str], random: Random, seconds: float
+    ) -> Walk:
+        remaining = countdown(seconds) if seconds < math.inf else None
         here = self._visit(self._encoded(start))
         shown = set(here.shown)
         weights = Weights(self._actions, random)
         steps: list[Call] = []
         while len(steps) < length and wanted.isdisjoint(shown) and here.is_within:
+            if remaining and len(steps) % _BETWEEN_CLOCK_READINGS == 0 and remaining() <= 0:
+                break
             if len(steps) % _BETWEEN_REFRESHES == 0:
                 for tree in self._trees:
                     tree.refresh()

@@ -78,6 +78,9 @@ def _ask_z3_once(path: Path, script: str, seconds: float, solver: Any) -> str:
 
 def _ask_cvc5(path: Path, script: str, seconds: float) -> str:
     ways = _CVC5_QUANTIFIER_OPTIONS if _is_first_order(script) else _CVC5_OPTIONS
+    if _is_first_order(script) and " Int)) " in script:
+        # A quantifier over the integers has no finite model to find.
+        ways = (*ways[1:], ways[0])
     if "(* " not in script and not _is_first_order(script):
         # Spares cvc5 the theories that the language does not have, which cost a sixth of its time.
         script = script.replace("(set-logic ALL)", "(set-logic QF_UFBVLIA)", 1)

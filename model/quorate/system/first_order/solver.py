@@ -18,6 +18,7 @@ import z3
 from quorate.system.counting.laws import Law, Observed, Rule, scaled, violations
 from quorate.system.cpu_time import solved
 from quorate.system.first_order import terms as fo
+from quorate.system.first_order import windows
 from quorate.system.first_order.evaluation import evaluate, rows
 from quorate.system.first_order.terms import Domain, Interpretation, Op, Scalar, Sizes, Symbol, Term
 from quorate.system.first_order.translation import RESERVED, Translation, leaves, skolemized
@@ -94,7 +95,8 @@ class Model:
     """A finite model of the formulas, in which sums have their true values."""
 
     def __init__(self, solver: "Solver", model: Any) -> None:
-        self._solver, self._model, self._window = solver, model, _Numerals(model)
+        self._solver, self._model = solver, model
+        self.window: Iterable[int] = _Numerals(model)
         self._members: dict[Domain, list[Any]] = _Lazy(self._members_of)
         self._values: Interpretation = _Lazy(
             lambda symbol: _Lazy(lambda row: self.read(symbol(*symbol.parameters), row))
@@ -114,10 +116,10 @@ class Model:
 
     def value(self, term: Term, variables: dict[Term, Scalar] | None = None) -> Any:
         """The term's value. For a quantifier over unbounded numbers, this is only a guess."""
-        return evaluate(term, self._values, self.sizes, variables, self._window)
+        return evaluate(term, self._values, self.sizes, variables, self.window)
 
     def values(self, domain: Domain) -> Iterator[Scalar]:
-        return fo.values(domain, self.sizes, self._window)
+        return fo.values(domain, self.sizes, self.window)
 
     def read(self, term: Term, row: Sequence[Scalar]) -> Scalar:
         """What z3 says of a symbol or a sum whose variables $0, $1, ... have the values `row`."""
@@ -215,6 +217,8 @@ class Solver:
         small = (self._small_model(formulas, size, deadline) for size in _SMALL)
         for attempt in range(attempts):
             answer = self._attempt(formulas, laws, attempt, deadline)
+            if answer is None and not attempt and windows.is_unbounded(formulas):
+                answer = next(small)
             if answer is None and any(total.free for total in sums) and attempt + 1 < attempts:
                 answer = self._with_usual_laws(formulas, attempt, deadline)
                 answer = answer or self._among_few(formulas, laws, attempt + 1, deadline)
@@ -273,12 +277,32 @@ class Solver:
         return None if len(formulas) in answer.core else answer
 
     def _small_model(self, formulas: Sequence[Term], size: int, deadline: float) -> Model | None:
-        """Looks for a model of the given size, since z3 often fails to find one over free sorts."""
+        """Looks for a model of the given size, since z3 often fails to find one over free sorts or
+        unbounded collections."""
         height = max(formula.height for formula in formulas)
+        if windows.is_unbounded(formulas):
+            return (
+                self._model_in_window(formulas, size, deadline)
+                if size**height < _MOST_ROWS / 4
+                else None
+            )
         if not any(map(self.translation.is_free, self.sorts)) or size**height > _MOST_ROWS:
             return None
         answer = self._of_size[size]._attempt(formulas, [], 2, deadline)
         return answer if isinstance(answer, Model) else None
+
+    def _model_in_window(
+        self, formulas: Sequence[Term], size: int, deadline: float
+    ) -> Model | None:
+        window = range(size) if size == _SMALL[0] else range(-1, size)
+        confined = [windows.confined(formula, window) for formula in formulas]
+        narrowed = [windows.narrowed(formula, window) for formula in confined]
+        answer = self._of_size[size]._attempt(narrowed, [], 0, deadline)
+        if not isinstance(answer, Model):
+            return None
+        # A quantifier over a range may also be about numbers outside the window.
+        answer.window = {*range(-2, size + 1), *(n + d for n in answer.window for d in (-1, 0, 1))}
+        return answer if all(map(answer.value, confined)) else None
 
     def _sums_in(self, law: Law) -> list[Term]:
         return self.translation.needs([self._law_formulas[law]])[1]

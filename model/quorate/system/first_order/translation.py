@@ -22,6 +22,7 @@ from typing import NamedTuple, assert_never
 from quorate.system.counting.laws import split
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.finiteness import has_finite_support
+from quorate.system.first_order.small_counts import without_counting
 from quorate.system.first_order.terms import (
     Domain,
     Labels,
@@ -186,6 +187,8 @@ class Translation:
         if term not in self._expanded:
             if term.op in fo.BINDERS:
                 self._expanded[term] = self._expanded_binder(term.op, *term.arguments)
+            elif quantified := without_counting(term):
+                self._expanded[term] = self.expanded(quantified)
             else:
                 self._expanded[term] = fo.rebuilt(term, tuple(map(self.expanded, term.arguments)))
         return self._expanded[term]
