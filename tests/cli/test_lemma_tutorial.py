@@ -9,18 +9,20 @@ import pytest
 
 from tests.cli.running import quorate
 from tests.cli.test_guides import fitted
+from tests.sweeping import more
 
 PAGE = Path(__file__).parents[2] / "docs" / "protocols" / "lemmas.md"
 
 
 @pytest.mark.slow
-def test_two_failing_steps_lead_to_a_proof(tmp_path, rewrite):
+@pytest.mark.parametrize(("part", "file"), [(0, "lease.py"), *more([(1, "shipping.py")])])
+def test_two_failing_steps_lead_to_a_proof(tmp_path, rewrite, part, file):
     parts, codes = [], []
 
     def run(block):
         if block["kind"] == "python":
             parts.append(block["text"])
-            (tmp_path / "lease.py").write_text("\n".join(parts), encoding="utf-8")
+            (tmp_path / file).write_text("\n".join(parts), encoding="utf-8")
             return block[0]
         command, *lines = block["text"].splitlines()
         finished = quorate(*shlex.split(command)[2:], cwd=tmp_path)
@@ -33,13 +35,15 @@ def test_two_failing_steps_lead_to_a_proof(tmp_path, rewrite):
             text = f"...\n{step[0]}...\n"
         return f"```console\n{command}\n{fitted(text)}```"
 
-    shown = PAGE.read_text(encoding="utf-8")
-    printed = re.sub(r"```(?P<kind>\w+)\n(?P<text>.*?)```", run, shown, flags=re.DOTALL)
+    halves = re.split("(?=## Logs of any length)", PAGE.read_text(encoding="utf-8"))
+    printed = re.sub(r"```(?P<kind>\w+)\n(?P<text>.*?)```", run, halves[part], flags=re.DOTALL)
     assert codes == [3, 3, 0]
-    picture = tmp_path / "out" / "one-leader--lease-any-number-of-client--induction.svg"
-    assert "possibly unreachable" in picture.read_text(encoding="utf-8")
     if rewrite:
-        PAGE.write_text(printed, encoding="utf-8")
-        shutil.copy(picture, PAGE.with_name("lease.svg"))
-    else:
-        assert printed == shown
+        halves[part] = printed
+        PAGE.write_text("".join(halves), encoding="utf-8")
+    assert printed == halves[part]
+    if file == "lease.py":
+        picture = tmp_path / "out" / "one-leader--lease-any-number-of-client--induction.svg"
+        assert "possibly unreachable" in picture.read_text(encoding="utf-8")
+        if rewrite:
+            shutil.copy(picture, PAGE.with_name("lease.svg"))

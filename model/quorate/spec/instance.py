@@ -388,15 +388,20 @@ class SpecInstance:
         return replace(method, parameters=parameters, sources=sources, tried=tried, indexes=indexes)
 
     @cached_property
-    def _ints(self) -> Tried:
-        """The usual ones go from -2 to two above the largest small number that the spec names."""
+    def numbers(self) -> list[int]:
+        """The ints that the spec names, in the order of their magnitude."""
         named = [*self.constants.values(), *self.sizes.values()]
         named += (value for _, value in class_values(self.spec))
         for function in functions_of(self.spec):
             named += (value for _, value in named_by(function))
             named += (code.co_consts for code in codes_of(function))
         values = (v.stop if isinstance(v, range) else v for v in within(named))
-        numbers = sorted({value for value in values if type(value) is int}, key=abs)
+        return sorted({value for value in values if type(value) is int}, key=abs)
+
+    @cached_property
+    def _ints(self) -> Tried:
+        """The usual ones go from -2 to two above the largest small number that the spec names."""
+        numbers = self.numbers
         usual = range(-2, max((2, *(n for n in numbers if n <= _LARGEST_USUAL))) + 3)
         return Tried(usual, tuple(n for n in numbers if n not in usual)[:_MOST_LARGE])
 

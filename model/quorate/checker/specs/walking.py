@@ -9,6 +9,7 @@ from random import Random
 from quorate.engines.spec_search.search import ENGINE, Found, properties_for
 from quorate.engines.spec_search.walks import Walks
 from quorate.errors import InputError
+from quorate.spec.history import HISTORY
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecError
 from quorate.spec.sampling import MOST_LISTED
@@ -22,7 +23,7 @@ _LONGEST_WALK = 1.0
 """In seconds. Only a walk on which the state keeps growing takes that long."""
 _BETWEEN_ANNOUNCEMENTS = 200
 _GROWTH, _GROWTH_WORK = 10, 2500
-"""A spec seems endless if a list or an int grows by this much, within this many calls."""
+"""By how much a list or an int must outgrow its likely bounds, and within how many calls."""
 _LEG, _MOST_LEGS = 16, 60
 """Each leg of that walk favours other actions."""
 
@@ -71,11 +72,16 @@ def keeps_growing(instance: SpecInstance) -> bool:
     walks, random = Walks(instance, (), is_compiled=False), Random(0)
     with suppress(InputError, SpecError, RecursionError, StopIteration), walks.guarded():
         state = start = next(Interpreter(instance).initial_states())
-        # A queue with a place for each member is still finite.
-        enough = _GROWTH + max(map(len, instance.members.values()), default=0)
+        # Any number in the spec may be a bound, and may apply to each member separately.
+        members = max(map(len, instance.members.values()), default=1)
+        enough = _GROWTH + members * max((1, *map(abs, instance.numbers)))
         for _ in range(_MOST_LEGS):
             later = {**state, **walks.state_after(state, _LEG, random)}
-            if any(_extent(later[name]) - _extent(start[name]) >= enough for name in start):
+            if any(
+                _extent(later[name]) - _extent(start[name]) >= enough
+                for name in start
+                if name != HISTORY
+            ):
                 return True
             if walks.work > _GROWTH_WORK:
                 break

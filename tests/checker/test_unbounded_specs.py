@@ -1,0 +1,190 @@
+"""Proofs, counterexamples to induction and certificates for specs with unbounded state."""
+
+from collections import deque
+
+import pytest
+
+import quorate as q
+from quorate.checker.any_size import AnySizeProver
+from quorate.checker.specs.files import Settings, SpecScenario
+from quorate.checker.specs.induction import StepFinder
+from quorate.checker.specs.walking import keeps_growing
+from quorate.engines.inference.atoms import Cube, Literal, Vocabulary
+from quorate.errors import EvidenceError
+from quorate.evidence.first_order import AnySizeChecker
+from quorate.spec.printing import lemma_source
+from quorate.system import Unknown
+from quorate.system.cpu_time import countdown
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import evaluate
+from quorate.system.first_order.small_counts import without_counting
+from quorate.system.first_order.solver import Solver, Undecided, Unsatisfiable
+from tests.checker import unbounded_specs as specs
+from tests.cli.running import quorate
+from tests.sweeping import more
+
+
+def model_of(spec):
+    return SpecScenario(Settings().instances(spec)[-1]).slice_model
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name",
+    [
+        *("WaitingLine", "ChannelWithLemma", "FreshIds", "CountedIds", "Bank", "Election"),
+        *more(["BatchedShipping", "Ledger", "OrderedNetwork", "MajorityCommit"]),
+        *more(["Deduplication", "Slots"]),
+    ],
+)
+def test_every_property_is_proved_for_any_size_and_length(name):
+    model = model_of(getattr(specs, name))
+    assert model.slice.is_whole
+    prover = AnySizeProver(model, countdown(120))
+    answers = [prover.prove(claim) for claim in model.properties.values()]
+    assert [answer for answer in answers if isinstance(answer, Unknown)] == []
+
+
+class LongLedger(specs.Bank):
+    @q.action
+    def forget(self):
+        q.require(len(self.entries) > 1000)
+        self.entries.pop()
+
+
+class LargeIds(specs.CountedIds):
+    @q.action
+    def skip(self):
+        q.require(1000 in self.seen)
+        self.counter += 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("spec", "name"), [(LongLedger, "total"), (LargeIds, "size")])
+def test_a_bug_beyond_the_numbers_that_inference_studies_prevents_the_proof(spec, name):
+    model = model_of(spec)
+    assert isinstance(AnySizeProver(model, countdown(1.5)).prove(model.properties[name]), Unknown)
+
+
+def test_the_lemma_that_z3_cannot_decide_is_named(monkeypatch):
+    model, check = model_of(specs.ChannelWithLemma), Solver.check
+    deliver = next(action for action in model.first_order.actions if action.name == "deliver")
+    hard = fo.not_(deliver.after(model.properties["whole"].formula))
+
+    def giving_up(solver, formulas, *limits):
+        return Undecided("it gave up") if formulas[0] is hard else check(solver, formulas, *limits)
+
+    monkeypatch.setattr(Solver, "check", giving_up)
+    monkeypatch.setattr("quorate.checker.inferred.LemmaFinder.proposals", lambda *_: ())
+    answer = AnySizeProver(model, countdown(60)).prove(model.properties["prefix"])
+    assert "'consecution of whole by deliver' was not decided: it gave up" in answer.reason
+
+
+def test_a_lemma_cannot_assume_that_the_integers_have_a_maximum():
+    system = model_of(specs.Bank).first_order
+    largest = fo.or_else(fo.max_(fo.Numbers(), fo.some), fo.number(0))
+    lemma = fo.Invariant("absurd", fo.less(largest, fo.number(0)))
+    with pytest.raises(EvidenceError, match="infinitely many"):
+        AnySizeChecker(system).check(lemma, [lemma], countdown(60))
+
+
+@pytest.mark.parametrize("compare", [fo.equal, fo.less, lambda left, right: fo.less(right, left)])
+@pytest.mark.parametrize("limit", range(3))
+def test_a_small_count_means_the_same_with_quantifiers(compare, limit):
+    has = fo.Symbol("has", (fo.Numbers(), fo.Truth()), fo.Truth(), is_sparse=True)
+    count = fo.sum_(
+        fo.Numbers(),
+        lambda n: fo.sum_(fo.Truth(), lambda b: fo.if_(has(n, b), fo.number(1), fo.number(0))),
+    )
+    comparison, rows = (
+        compare(count, fo.number(limit)),
+        [(0, True), (0, False), (1, True), (2, True)],
+    )
+    for size in range(len(rows) + 1):
+        state = {has: dict.fromkeys(rows[:size], True)}
+        expected = compare(fo.number(size), fo.number(limit)).data
+        assert evaluate(without_counting(comparison), state, {}, window=range(3)) == expected
+
+
+def test_a_counterexample_to_induction_has_lists():
+    step = StepFinder(model_of(specs.Channel).spec, {}, countdown(60)).find("prefix")
+    [value] = step.instance.members[specs.Value]
+    assert step.run.initial == {"sent": [], "wire": deque([value]), "received": []}
+    assert step.run.steps[0].state["received"] == [value]
+
+
+def test_a_counterexample_to_induction_has_finite_sets():
+    step = StepFinder(model_of(specs.CountedIds).spec, {}, countdown(60)).find("size")
+    assert step.run.initial == {"counter": 1, "seen": {1}}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["Channel", *more(["Ledger", "BatchedShipping", "Slots"])])
+def test_every_atom_means_the_same_when_it_is_printed(name):
+    spec = model_of(getattr(specs, name)).spec
+    solver, encodings = Solver(spec.system.sorts), [x.formula for x in spec.system.lemmas]
+    for atom in Vocabulary(spec.system, []).level(1):
+        for positive in (False, True):
+            formula = Cube((Literal(atom, (*range(len(atom.parameters)),), positive),)).lemma
+            source = lemma_source(spec, formula)[1]
+            differ = fo.not_(fo.equal(formula, spec.compile_lemma(source).formula))
+            assert isinstance(solver.check([differ, *encodings], 10), Unsatisfiable), source
+
+
+class FiftyIds(specs.CountedIds):
+    @q.constraint
+    def few(self):
+        return self.counter < 50
+
+
+@pytest.mark.parametrize(
+    ("spec", "grows"),
+    [(FiftyIds, False), (specs.Channel, True), (specs.Election, True), (specs.WaitingLine, False)],
+)
+def test_only_a_state_without_bounds_seems_to_grow(spec, grows):
+    assert keeps_growing(Settings().instance(spec)) == grows
+
+
+JOURNAL = """\
+import quorate as q
+
+class Node(q.Sort):
+    sizes = {sizes}
+
+class Journal(q.Spec):
+    log: list[Node] = []
+    writers: set[Node] = set()
+
+    @q.action
+    def write(self, node: Node):
+        self.log.append(node)
+        if {condition}:
+            self.writers.add(node)
+
+    @q.always
+    def writers_are_known(self):
+        return all(node in self.writers for node in self.log)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("sizes", ["(2, q.ANY)", *more(["(2,)"])])
+def test_the_certificates_of_an_endless_spec_fit_only_that_spec(tmp_path, sizes):
+    def run(command, condition):
+        (tmp_path / "journal.py").write_text(JOURNAL.format(sizes=sizes, condition=condition))
+        return quorate(*command.split(), "--jobs", 1, "--timeout", 8, cwd=tmp_path)
+
+    proved = run("verify journal.py --certificates proofs", "True")
+    assert (proved.returncode, "Warning" in proved.stdout) == (0, False)
+    recheck = "recheck proofs --against journal.py --complete"
+    assert run(recheck, "True").returncode == 0
+    assert run(recheck, "len(self.log) < 1000").returncode == 1
+
+
+@pytest.mark.slow
+def test_a_bug_that_needs_more_nodes_is_refuted(tmp_path):
+    file = tmp_path / "journal.py"
+    file.write_text(JOURNAL.format(sizes="(2, q.ANY)", condition="len(self.writers) < 3"))
+    checked = quorate("check", file, "--jobs", 1, "--timeout", 2)
+    assert checked.returncode == 1
+    assert "REFUTED in 4 steps for 4 Node" in checked.stdout
