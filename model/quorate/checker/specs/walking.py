@@ -74,7 +74,8 @@ def keeps_growing(instance: SpecInstance) -> bool:
         state = start = next(Interpreter(instance).initial_states())
         # Any number in the spec may be a bound, and may apply to each member separately.
         members = max(map(len, instance.members.values()), default=1)
-        enough = _GROWTH + members * max((1, *map(abs, instance.numbers)))
+        bounds = (abs(number) for number in instance.numbers if number != members)
+        enough = _GROWTH + members * max((1, *bounds))
         for _ in range(_MOST_LEGS):
             later = {**state, **walks.state_after(state, _LEG, random)}
             if any(
