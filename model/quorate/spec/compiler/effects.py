@@ -240,7 +240,9 @@ class _Uses:
         self._comprehension(inner, elements, level)
         self.scopes.pop()
         match clause.target, clause.iter:
-            case ast.Tuple([_, ast.Name(value)]), ast.Call(ast.Attribute(table, "items"), []):
+            case ast.Tuple([_, ast.Name(value)]), ast.Call(ast.Attribute(table, "items"), []) if (
+                "items" not in self.effects.user_methods
+            ):
                 self._visit(table, 1 + max(0, variables[value]))
             case _:
                 self._iterate(clause.iter, max(0, min(variables.values(), default=0)))

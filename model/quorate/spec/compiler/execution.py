@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from functools import partial
 
 from quorate.spec.compiler import logic, values
 from quorate.spec.compiler.logic import Variables
@@ -102,6 +103,8 @@ class Write:
     operand: Value = NONE
     variables: Variables = ()
     condition: Term = TRUE
+    appended: Value | None = None
+    """The new item, if the change is a call of `append`."""
 
 
 @dataclass(frozen=True)
@@ -162,10 +165,43 @@ class Execution:
         self._guard(self.simplified(condition))
 
     def new_pick(self, domain: fo.Domain) -> Term:
+        return self._hidden_function((), domain)()
+
+    def _hidden_function(
+        self, arguments: Sequence[fo.Domain], domain: fo.Domain
+    ) -> Callable[..., Term]:
         """Add a hidden input. Inside unordered loops, it has a value for each iteration."""
-        keys = tuple(variable.domain for variable in self._loop_variables)
+        keys = (*(variable.domain for variable in self._loop_variables), *arguments)
         self.picks.append(fo.Symbol(f"{self.method}.pick {len(self.picks) + 1}", keys, domain))
-        return self.picks[-1](*self._loop_variables)
+        return partial(self.picks[-1], *self._loop_variables)
+
+    def without_gaps(self, items: Container) -> ListValue:
+        """Give positions to the items of a filtered list.
+
+        Hidden inputs map the new positions to the old ones and back. Exactly one such mapping
+        satisfies the guard, and a solver can use it more easily than a count of earlier items.
+        """
+        if not (items.span and self.may_change_state):
+            raise Refusal(_NO_POSITIONS)
+        case = items.cases[0].substituted({})
+        (old,), new, later = case.variables, fo.fresh(fo.POSITIONS), fo.fresh(fo.POSITIONS)
+        length = self.new_pick(fo.POSITIONS)
+        origin = self._hidden_function([fo.POSITIONS], old.domain)
+        rank = self._hidden_function([old.domain], fo.POSITIONS)
+        kept = case.substituted({old: origin(new)})
+        has_origin = and_(kept.condition, fo.equal(rank(origin(new)), new))
+        has_rank = and_(fo.less(rank(old), length), fo.equal(origin(rank(old)), old))
+        is_pair = and_(fo.less(new, later), fo.less(later, length))
+        ascends = fo.implies(is_pair, fo.less(origin(new), origin(later)))
+        is_mapping = and_(
+            not_(fo.less(items.span.length, length)),
+            logic.forall((new,), fo.implies(fo.less(new, length), has_origin)),
+            logic.forall((old,), fo.implies(case.condition, has_rank)),
+            logic.forall((new, later), ascends),
+        )
+        self.choices += 1
+        self.require(is_mapping)
+        return values.UnboundedList(list, length, new, immutable(kept.item))
 
     def fail(self, condition: Term) -> None:
         """Records that Python raises an exception here if the condition holds."""
@@ -233,18 +269,22 @@ class Execution:
         return self.branch(condition, lambda: use(option), lambda: self._use_options(rest, use))
 
     @contextmanager
-    def for_each(self, case: Case) -> Iterator[None]:
+    def for_each(self, case: Case, *, is_ascending: bool = False) -> Iterator[None]:
         """Runs the block once, for any item of the case. Its guards and errors are then about all
-        items. Its changes are undone, but stay in the log."""
+        items. Its changes are undone, but stay in the log. If the case's one variable
+        `is_ascending`, a `require` that fails for one item hides the errors of the later ones."""
         saved = self.store, self.path, self.facts, self._replaced, self._outside_loop
         guards, errors = len(self.guards), len(self.errors)
         self.store, self._replaced = dict(self.store), [*self._replaced]
         self._outside_loop = frozenset(self.store)
         self.assume(case.condition)
-        outer = self._loop_variables
+        outer, requires = self._loop_variables, self.requires
         self._loop_variables += case.variables
         yield
         self._loop_variables = outer
+        if is_ascending and self.requires > requires:
+            reached = logic.never_before(case.variables[0], not_(and_(*self.guards[guards:])))
+            self.errors[errors:] = [and_(reached, error) for error in self.errors[errors:]]
         self.guards[guards:] = [logic.forall(case.variables, g) for g in self.guards[guards:]]
         self.errors[errors:] = [logic.exists(case.variables, e) for e in self.errors[errors:]]
         self.store, self.path, self.facts, self._replaced, self._outside_loop = saved
@@ -256,7 +296,19 @@ class Execution:
         yield
         del self.guards[guards:], self.errors[errors:]
 
+    @contextmanager
+    def appending(self, item: Value) -> Iterator[None]:
+        """Log the block as a call of `append`, which does not reveal what the list holds."""
+        logged = len(self.log)
+        yield
+        writes = (access for access in self.log[logged:] if isinstance(access, Write))
+        self.log[logged:] = [replace(write, appended=item) for write in writes]
+
     # Reading
+
+    def target_of(self, write: Write) -> Reference:
+        """Return a reference to the object that a write would change now."""
+        return Reference(write.root, write.keys, (len(self._replaced),) * (len(write.keys) + 1))
 
     def read(self, root: Root) -> Value:
         if root.omitted:
@@ -308,7 +360,7 @@ class Execution:
             content = merge(condition, _at(old, value.keys), content)
         if any(values.is_a(part, list) for _, part in branches(content)) and not value.keys:
             cases = (k.only_if(c) for c, part in branches(content) for k in _cases_of(part))
-            return values.container(list, cases)
+            return values.container(list, cases, span=getattr(content, "span", None))
         found = values.choice(pair for pair in branches(content) if values.is_mutable(pair[1]))
         if isinstance(found, Container | ListValue | Product):
             return found
@@ -345,7 +397,7 @@ class Execution:
         """The value for a local variable: each new set or dict in it becomes a temporary."""
         if values.is_a(value, Iterator) or isinstance(value, values.Combinations):
             raise Refusal("an iterator can be used only once; write a list or a set instead")
-        if values.is_object(value):
+        if values.is_object(value) or isinstance(value, values.NewList):
             root = Root("a local collection", temporary=True)
             self.store[root] = value
             return Reference(root, (), (len(self._replaced),))
@@ -359,8 +411,8 @@ class Execution:
             if self._moves_of(value.root):
                 raise Refusal(_ALIAS)
             content = self.load(value)
-            if not values.is_object(content):
-                raise Refusal(_UNORDERED)
+            if isinstance(content, Container) and content.cls is list:
+                content = self.without_gaps(content)
             target = target if target and target.type else None
             move = _Move(self.path, target, self._writes[target] + 1 if target else 0)
             self._moves.setdefault(value.root, []).append(move)
@@ -369,8 +421,13 @@ class Execution:
             return value
         if isinstance(value, values.Choice):
             return values.choice((c, self.stored(part, target)) for c, part in value.branches)
+        if isinstance(value, values.NewList):
+            return self.without_gaps(value)
         if values.is_a(value, list) and target and target.type:
-            raise Refusal(_UNORDERED)
+            raise Refusal(
+                "this sequence cannot be stored as it is; store list(...) of a range or a "
+                "constant, or a set if the items come from a sort, a set or a dict"
+            )
         return immutable(value)
 
     def is_collecting(self, target: Value) -> bool:
@@ -421,9 +478,9 @@ _ALIAS = (
     "this would put one mutable object in two places; store a copy, as in set(items) or "
     "{key: set(items) for key, items in table.items()}"
 )
-_UNORDERED = (
-    "the positions in this list are not tracked, because it was filtered or built in a loop; "
-    "store a set, or use remove, extend or a slice"
+_NO_POSITIONS = (
+    "the positions of these items are not tracked, because they come from a sort, a set, a dict, "
+    "several loops or a filter in a property; use a set, min, max, all or any"
 )
 _STORED = "this collection has been stored elsewhere; use it there, or store a copy of it"
 
@@ -437,7 +494,8 @@ def immutable(value: Value) -> Value:
     for part in values.parts(value):
         if isinstance(part, Reference) or values.is_object(part):
             raise Refusal(
-                "a mutable object cannot be kept here; use frozenset, tuple or frozen=True"
+                "a mutable object cannot be kept here; use frozenset, tuple or frozen=True, or "
+                "collect the keys of the objects"
             )
         is_data = isinstance(part, Atom | Known | Product | ListValue | values.Choice)
         if not (is_data or values.is_a(part, frozenset)):
@@ -505,6 +563,8 @@ def _changed(old: Value, write: Write) -> Value:
         case ListValue(cls), Change.REFILL, ListValue() if cls is operand.cls:
             return _overwritten(old, write)
         case Container(cls) | ListValue(cls), Change.ADD, Container(_, more) if cls is operand.cls:
+            if operand.span and condition is TRUE and not (variables or _cases_of(old)):
+                return operand
             added = (case.substituted({}).only_if(condition) for case in more)
             added = (replace(case, variables=variables + case.variables) for case in added)
             return values.container(cls, (*_cases_of(old), *added))

@@ -174,6 +174,10 @@ class Expressions(ABC):
                 return self._name(name)
             case ast.Attribute(target, name):
                 return self.attribute(self.expression(target), name)
+            case ast.Subscript(target, ast.Slice() as span) if (
+                self.constants.is_extended and ast.unparse(span) == "::-1"
+            ):
+                return self.with_slice(target, ast.Slice(), self._backwards)
             case ast.Subscript(target, ast.Slice() as span):
                 return self.with_slice(
                     target, span, lambda *bounds: lists.simplest(self.library.lists.slice(*bounds))
@@ -287,6 +291,9 @@ class Expressions(ABC):
             "None has no slices",
             lambda option: use(option, lower or fo.number(0), upper),
         )
+
+    def _backwards(self, target: Value, lower: Term, upper: Term | None) -> Value:
+        return lists.simplest(lists.backwards(self.library.lists.slice(target, lower, upper)))
 
     def _idiom(self, node: ast.Compare) -> Term | None:
         return idioms.compiled(node, self.expression, self.library)
@@ -466,7 +473,8 @@ class Expressions(ABC):
         member = next(vars(cls)[name] for cls in self._classes(option) if name in vars(cls))
         match member:
             case FunctionType():
-                return BoundMethod(receiver, member)
+                # A new record must stay one object, however often the method is called.
+                return BoundMethod(self.execution.named(receiver), member)
             case property(fget=getter):
                 return self.call(getter, [receiver], {})
             case staticmethod():
@@ -716,8 +724,8 @@ class Expressions(ABC):
             nonlocal ordered, span
             iteration = self.library.iteration(iterable, may_repeat)
             ordered &= iteration.ordered
-            if len(clauses) == 1 and not (clauses[0].ifs or stops):
-                span = iteration.span
+            if len(clauses) == 1 and iteration.span and not stops:
+                span = iteration.span._replace(has_gaps=True) if clauses[0].ifs else iteration.span
             cases: list[Case] = []
             for case in iteration.cases:
                 reached = not_(_has_any(cases)) if stops and iteration.ordered else TRUE

@@ -32,7 +32,7 @@ from quorate.spec.compiler.library import (
     short_range,
     unpacked,
 )
-from quorate.spec.compiler.lists import backwards, from_cases
+from quorate.spec.compiler.lists import backwards
 from quorate.spec.compiler.values import (
     INT,
     NONE,
@@ -153,8 +153,12 @@ class Functions:
         is_fixed = listed.ordered and all(case.condition is TRUE for case in listed.cases)
         if is_fixed:
             return Product(tuple, fixed_items(listed))
-        has_positions = self.constants.is_extended and (listed.ordered or listed.span)
-        return from_cases(tuple, listed) if has_positions else listed
+        if self.constants.is_extended and self._can_index(listed):
+            return replace(self.library.lists.with_positions(listed), cls=tuple)
+        return listed
+
+    def _can_index(self, items: Container) -> bool:
+        return items.has_positions or bool(items.span and self.execution.may_change_state)
 
     def _check_extended(self, function: Any) -> None:
         if not self.constants.is_extended:
@@ -169,6 +173,9 @@ class Functions:
         if iteration.ordered:
             rows = itertools.combinations(iteration.cases, count.data)
             return values.container(Iterator, map(values.joint, rows), ordered=True)
+        if isinstance(items, Sorted):
+            every = values.arrangements(iteration.cases, count.data)
+            return values.container(Iterator, map(items.in_order, every))
         if not (iteration.span or isinstance(items, Known)):
             return Combinations(items, count.data)
         # Python takes the positions of a list and the members of a sort in ascending order.
@@ -209,7 +216,7 @@ class Functions:
         return integer(self._size(self.library.collection(items)))
 
     def _size(self, items: Container) -> Term:
-        if items.span:
+        if items.span and not items.span.has_gaps:
             return items.span.length
         cases = self.library.each_once(items)
         return fo.add(*(logic.total(c.variables, c.condition, fo.number(1)) for c in cases))
@@ -362,7 +369,9 @@ class Functions:
         return _rows(length, columns)
 
     def _reversed(self, items: Value, /) -> Value:
-        is_sequence = self.library.is_list(items) or is_a(items, tuple, list)
+        is_sequence = self.library.may_be_list(items) or is_a(
+            self.execution.peek(items), tuple, list
+        )
         if is_sequence and self.library.as_list(items).span:
             return replace(
                 values.as_container(backwards(self.library.sequence(items))), cls=Iterator
@@ -423,8 +432,8 @@ class Functions:
     def unpacked(self, collection: Value, count: int) -> Sequence[Value]:
         """Return the items of a list or a set. Any other count raises ValueError."""
         execution, items = self.execution, self.library.as_list(collection)
-        if items.ordered or items.span:
-            sequence = from_cases(list, items)
+        if self._can_index(items):
+            sequence = self.library.lists.with_positions(items)
             execution.fail(not_(fo.equal(sequence.length, fo.number(count))))
             return [sequence.at(fo.number(position)) for position in range(count)]
         if count != 1 and not execution.may_change_state:
@@ -438,7 +447,9 @@ class Functions:
         if not execution.may_change_state:
             return [values.choice(map(_only_item, items.cases))]
         # A proof for every order covers Python's order too.
-        row = self._choose(values.container(list, values.arrangements(items.cases, count)))
+        rows = values.arrangements(items.cases, count)
+        rows = map(collection.in_order, rows) if isinstance(collection, Sorted) else rows
+        row = self._choose(values.container(list, rows))
         return row.items if isinstance(row, Product) else [values.NOTHING] * count
 
     def _is_message_type(self, argument: Value, /) -> Value:

@@ -8,8 +8,9 @@ import ast
 from collections.abc import Callable
 
 from quorate.spec.compiler import logic, values
+from quorate.spec.compiler.execution import Write
 from quorate.spec.compiler.library import Library
-from quorate.spec.compiler.values import Atom, Known, Product, UnboundedList, Value
+from quorate.spec.compiler.values import Atom, Known, Product, Refusal, UnboundedList, Value
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, Term, not_
 
@@ -31,7 +32,12 @@ def compiled(
             return None
         if any(isinstance(part, ast.Call | ast.NamedExpr) for part in ast.walk(first)):
             return None  # Python evaluates the list twice.
+        execution = library.execution
+        roots, logged, choices = set(execution.store), len(execution.log), execution.choices
         content = library.resolved(evaluate(first))
+        written = {access.root for access in execution.log[logged:] if isinstance(access, Write)}
+        if written & roots or execution.choices > choices:
+            raise Refusal("reading this list has an effect; assign it to a variable first")
         return content if isinstance(content, UnboundedList) else None
 
     if len(node.ops) > 1 or not isinstance(node.ops[0], ast.Eq | ast.NotEq):

@@ -132,7 +132,8 @@ def _check_immutable(type_: Type, holder: str) -> None:
         if isinstance(part, RecordType):
             raise Refusal(
                 f"{holder} cannot hold the mutable {part.record.__name__}; write "
-                "@dataclass(frozen=True), or keep the records as the values of a dict"
+                "@dataclass(frozen=True) and use dataclasses.replace, or keep the records as the "
+                "values of a dict"
             )
         raise Refusal(f"{holder} cannot hold a set, dict or list; use a frozenset or a tuple")
 
@@ -257,12 +258,16 @@ def _option_has_type(value: Value, type_: Type) -> Term:
             expected, fields = fields_of(type_)
             if cls is expected and len(items) == len(fields):
                 return and_(*map(has_type, items, fields.values()))
+            if is_mutable(type_) and issubclass(cls, expected):
+                raise Refusal(f"{cls.__name__} is a subclass; store a {expected.__name__} instead")
         case Container(cls), SetType(item, frozen) if cls is (frozenset if frozen else set):
             return values.for_all(value, lambda member: has_type(member, item))
         case ListValue(cls, length), ListType(_, item, longest) if cls is type_.cls:
             typed = values.for_all(values.as_container(value), lambda part: has_type(part, item))
             return and_(logic.within(length, fo.Numbers(None, longest)), typed)
-        case Product(cls, items), ListType() if cls is tuple:
+        case Product(cls, items), ListType() if issubclass(cls, type_.cls):
+            if cls is not tuple:
+                raise Refusal(f"{cls.__name__} is a subclass; write tuple(...) around it")
             return _option_has_type(values.list_of(tuple, items), type_)
         case ListValue(cls), TupleType() if cls is tuple:
             raise Refusal(values.VARYING_TUPLE)

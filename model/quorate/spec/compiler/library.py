@@ -3,6 +3,7 @@
 import ast
 import enum
 import inspect
+import itertools
 import math
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -61,6 +62,12 @@ class View(Value):
 class Sorted(Value):
     items: Container
     reverse: bool = False
+
+    def in_order(self, rows: Case) -> Case:
+        """Keep the tuples whose items are in this order."""
+        items = [*values.leaves(rows.item)]
+        pairs = itertools.pairwise(reversed(items) if self.reverse else items)
+        return rows.only_if(and_(*(values.less(*pair)[0] for pair in pairs)))
 
 
 @dataclass(frozen=True)
@@ -149,7 +156,7 @@ class Library:
                     )
             return None
 
-        if isinstance(value, Combinations):
+        if any(isinstance(part, Combinations) for _, part in values.branches(value)):
             raise Refusal(
                 "these combinations have no fixed order; use them directly in all(...) or "
                 "any(...), or combine the members of a sort"
@@ -178,15 +185,26 @@ class Library:
     def new_list(self, items: Container) -> Value:
         """Creates a list of the items. It can be changed and stored only in a spec with list types;
         other specs get simpler terms."""
-        has_positions = items.ordered or items.span
-        return from_cases(list, items) if self.constants.has_lists and has_positions else items
+        if self.constants.has_lists and items.has_positions:
+            return from_cases(list, items)
+        if self.constants.is_extended:
+            return values.NewList(list, items.cases, span=items.span)
+        return items
 
     def sequence(self, items: Value) -> ListValue:
         """The items that a loop would get, by their positions."""
         content = self.resolved(items)
         if isinstance(content, values.Choice) and self.may_be_list(content):
             content = self.execution.each(content, values.as_sequence, "", _as_list)
-        return content if isinstance(content, ListValue) else from_cases(list, self.as_list(items))
+        if isinstance(content, ListValue):
+            return content
+        return self.lists.with_positions(self.as_list(items))
+
+    def _operand(self, value: Value) -> Value:
+        """Resolve the operand of an operator, which needs the positions of a list."""
+        content = self.resolved(value)
+        is_list = isinstance(value, Reference | values.NewList) and is_a(content, list)
+        return self.sequence(content) if is_list and self.constants.is_extended else content
 
     def may_be_list(self, value: Value) -> bool:
         """Whether the value is a list, or in an extended compilation one of several, or None."""
@@ -314,7 +332,9 @@ class Library:
             return as_number(option) or self.is_list(option) or is_a(option, tuple, dict, *SETS)
 
         refusal = "this operator is for numbers and collections; correct the operands"
-        each, first, second = self.execution.each, self.resolved(left), self.resolved(right)
+        each, first, second = self.execution.each, self._operand(left), self._operand(right)
+        if any(is_a(part, list) for side in (first, second) for _, part in values.branches(side)):
+            raise Refusal(f"{refusal}, or write [*first, *second] for lists")
         if any(isinstance(part, View) for _, part in values.branches(right)) and any(
             is_a(part, frozenset) for _, part in values.branches(first)
         ):
@@ -378,12 +398,16 @@ class Library:
             if self.is_list(option):
                 return self.lists.item(option, self.number(key))
             if is_a(self.execution.peek(option), list):
+                if self.content(option).span:
+                    return self.lists.item(self.sequence(option), self.number(key))
                 return self._position(fixed_items(self.content(option)), key)
             present, value = self.entry_of(option, key)
             self.execution.fail(not_(self.constants.folded(present)))
             return value
 
         def accepts(option: Value) -> bool:
+            if isinstance(option, Sorted):
+                raise Refusal("the result of sorted cannot be indexed; use min or max")
             return self.is_list(option) or is_a(self.execution.peek(option), dict, tuple, list)
 
         return self.execution.each(

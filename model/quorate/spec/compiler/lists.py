@@ -28,7 +28,8 @@ ZERO, ONE = fo.number(0), fo.number(1)
 def from_cases(cls: type, collection: Container) -> ListValue:
     """The items of an ordered collection, without gaps for those whose condition is false."""
     if collection.span:
-        (start, length), (only,) = collection.span, collection.cases
+        (start, length, has_gaps), (only,) = collection.span, collection.cases
+        assert not has_gaps
         item, counter = immutable(only.item), only.variables[0]
         return tabulated(
             cls, length, lambda n: values.substituted(item, {counter: fo.add(start, n)})
@@ -91,6 +92,11 @@ class Lists:
         content = values.as_sequence(self.execution.load(target))
         assert content is not None
         return content
+
+    def with_positions(self, items: Container) -> ListValue:
+        if items.span and items.span.has_gaps:
+            return self.execution.without_gaps(items)
+        return from_cases(list, items)
 
     def _trimmed(self, sequence: ListValue) -> ListValue:
         """The list without the items that it cannot have on this path."""

@@ -5,8 +5,8 @@ does, its writes are then made for all items at once. That is so for a variable 
 has its own cells of it, or if nothing reads it and its writes commute. Each field of a record
 counts as a variable of its own.
 
-A loop over an unbounded list is compiled in the same way, or else as a search for the first item at
-which the loop ends.
+A loop over an unbounded list is compiled in the same way, and may also append to other lists. If
+that fails, it is compiled as a search for the first item at which the loop ends.
 """
 
 import ast
@@ -25,7 +25,8 @@ from quorate.spec.compiler.execution import (
     field_in,
     immutable,
 )
-from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value
+from quorate.spec.compiler.lists import Lists
+from quorate.spec.compiler.values import Atom, Case, Container, ListValue, Product, Refusal, Value
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import TRUE, Term
 
@@ -50,9 +51,7 @@ _OWN_CELLS = (
     "change only cells indexed by the loop variable and read the others before the loop, "
     "or use +=, add, any, all, min or max"
 )
-_WHOLE_LISTS = (
-    "use extend, a slice, all, any, min or max, or handle one item in each step of the action"
-)
+_WHOLE_LISTS = "use a comprehension, a slice, all, any, min or max, or handle one item in each step"
 
 
 @dataclass(frozen=True)
@@ -60,7 +59,7 @@ class UnorderedLoop:
     """A `for` loop whose result must not depend on the order of the items. `assigned` are the local
     variables that the body assigns, and `exits` the flags for `return` and `break`. The items of
     different `cases` differ if they are `distinct`. `sources` are the sets or dicts that are
-    iterated."""
+    iterated. A loop over a list has the `span` of its positions."""
 
     node: ast.For
     cases: Sequence[Case]
@@ -68,15 +67,18 @@ class UnorderedLoop:
     sources: Sequence[Reference]
     assigned: Collection[Root]
     exits: Collection[Root]
+    span: values.Span | None
 
     def run(self, execution: Execution, body: Callable[[Case], None]) -> None:
-        requires = execution.requires
+        requires, errors = execution.requires, len(execution.errors)
         accesses = self._accesses(execution, body)
         writes = [(case, access) for case, access in accesses if isinstance(access, Write)]
         exits = {write.condition for _, write in writes if write.root in self.exits}
         if exits and execution.requires > requires:
             raise DependsOnOrder(self.node, "which require is reached", "write it with all or any")
-        unknown = set()
+        if exits and self.span and len(execution.errors) > errors:
+            raise DependsOnOrder(self.node, "which error is reached", _WHOLE_LISTS)
+        unknown, appends = set(), set()
         for written in {(w.root, *map(field_in, w.keys)): w for _, w in writes}.values():
             root = written.root
             own = [(case, access) for case, access in accesses if _may_overlap(access, written)]
@@ -84,6 +86,8 @@ class UnorderedLoop:
                 own = [(case, access) for case, access in own if isinstance(access, Write)]
             if exits:
                 independent = _is_set_on_exit(own, exits)
+            elif independent := self._only_appends(execution, written, own):
+                appends.add(written)
             else:
                 independent = _commute(own) or (root not in self.assigned and self._are_apart(own))
             if not independent and root not in self.assigned:
@@ -91,12 +95,39 @@ class UnorderedLoop:
             unknown |= set() if independent else {root}
         for case, write in writes:
             _check_not_iterated(write, self.sources, case.item)
-            if write.root not in unknown:
+            if write in appends:
+                self._extend(execution, write)
+            elif write.root not in unknown:
                 variables = case.variables + write.variables
                 condition = execution.simplified(write.condition)
                 execution.write(replace(write, variables=variables, condition=condition))
         for root in unknown:
             execution.write(Write(root, (), Change.ASSIGN, FromAnyIteration(self.node)))
+
+    def _only_appends(self, execution: Execution, write: Write, accesses: Accesses) -> bool:
+        """Whether each iteration appends at most one item to the same list, and never reads it."""
+        if not (self.span and write.appended) or write.variables or _conflicting(accesses)[1:]:
+            return False
+        if values.mentions(Product(tuple, write.keys), self.cases[0].variables):
+            return False
+        target = execution.target_of(write)
+        return isinstance(execution.peek(target), ListValue) and not execution.is_collecting(target)
+
+    def _extend(self, execution: Execution, write: Write) -> None:
+        """Append the items of all iterations at once."""
+        assert self.span
+        assert write.appended
+        (case,) = self.cases
+        is_kept = logic.given(write.condition, execution.facts | logic.consequences(case.condition))
+        span = self.span._replace(has_gaps=self.span.has_gaps or is_kept is not TRUE)
+        kept = replace(case.only_if(is_kept), item=write.appended)
+        items, target = values.container(list, [kept], span=span), execution.target_of(write)
+        if write.change is Change.ADD and span.has_gaps:
+            # A local list is often only counted or searched, which is simpler without positions.
+            execution.change(target, Change.ADD, items)
+        else:
+            lists = Lists(execution)
+            lists.insert(target, None, lists.with_positions(items))
 
     def search(self, execution: Execution, body: Callable[[Case], None]) -> None:
         """Run a loop over positions in which only the iteration that leaves it has an effect."""
@@ -107,7 +138,9 @@ class UnorderedLoop:
         exits = [logic.exists(w.variables, w.condition) for w in writes if w.root in self.exits]
         leaves = fo.or_(*exits)
         if execution.choices > choices:
-            raise DependsOnOrder(self.node, "q.choose", "make the choice before the loop")
+            raise DependsOnOrder(
+                self.node, "q.choose or a filtered list", "move it out of the loop"
+            )
         for write in writes:
             happens = logic.exists(write.variables, write.condition)
             if not logic.is_valid(fo.implies(happens, leaves)):
@@ -127,7 +160,7 @@ class UnorderedLoop:
         guards: list[Term] = []
         logged, guarded = len(execution.log), len(execution.guards)
         for case in self.cases:
-            with execution.for_each(case):
+            with execution.for_each(case, is_ascending=bool(self.span)):
                 execution.store |= dict.fromkeys(self.assigned, FromAnyIteration(self.node))
                 body(case)
             accesses += [(case, a) for a in execution.log[logged:] if a.root in execution.store]
@@ -183,7 +216,7 @@ def _conflicting(accesses: Accesses) -> Accesses:
 def _commute(accesses: Accesses) -> bool:
     writes = [(case, access) for case, access in accesses if isinstance(access, Write)]
     first = writes[0][1]
-    if len(_conflicting(accesses)) > len(writes):
+    if len(_conflicting(accesses)) > len(writes) or first.change is Change.REFILL:
         return False
     if any((w.change, len(w.keys)) != (first.change, len(first.keys)) for _, w in writes):
         return False
@@ -227,4 +260,6 @@ def _check_not_iterated(write: Write, sources: Sequence[Reference], item: Value)
             continue
         keeps_keys = write.change is Change.ASSIGN and write.keys[depth] is item
         if not keeps_keys:
-            raise Refusal(f"the loop changes {write.root.name}; loop over a copy, set(...)")
+            raise Refusal(
+                f"the loop changes {write.root.name}; loop over a copy, set(...) or list(...)"
+            )

@@ -36,7 +36,7 @@ from quorate.system.first_order.terms import FALSE, not_
 _REMEDIES = {
     "pop": "make the item a parameter of the action, and remove it",
     "popitem": "make the key a parameter of the action, and pop it",
-    "sort": "assign sorted(...)",
+    "sort": "keep the items in a set, and use min or max",
     "reverse": "assign list(reversed(...))",
 }
 _LAZY = "an iterator may read what this changes; write [...] around it"
@@ -50,6 +50,12 @@ class Methods:
         self.lists = library.lists
 
     def call(self, target: Value, name: str, arguments: Sequence[Value]) -> Value:
+        if name == "append" and len(arguments) == 1 and self.library.constants.is_extended:
+            with self.execution.appending(arguments[0]):
+                return self._call(target, name, arguments)
+        return self._call(target, name, arguments)
+
+    def _call(self, target: Value, name: str, arguments: Sequence[Value]) -> Value:
         content = self.execution.peek(target)
         assert isinstance(content, Container | ListValue)
         result: Value | None = None

@@ -254,6 +254,8 @@ class Statements(Expressions):
         return is_a(self.execution.peek(option), dict)
 
     def _has_items(self, option: Value) -> bool:
+        if is_a(self.execution.peek(option), list) and self.constants.is_extended:
+            raise Refusal("this list can only be appended to; build a new one")
         return self._is_dict(option) or self.library.is_list(option)
 
     def _set_item(self, container: Value, key: Value, value: Value) -> None:
@@ -367,7 +369,13 @@ class Statements(Expressions):
             names = (name for part in (node.target, *node.body) for name in assigned_names(part))
             assigned = [frame.names[name] for name in names if name in frame.names]
             loop = UnorderedLoop(
-                node, iteration.cases, iteration.distinct, iteration.sources, assigned, ends
+                node,
+                iteration.cases,
+                iteration.distinct,
+                iteration.sources,
+                assigned,
+                ends,
+                iteration.span,
             )
             if iteration.span and node in self.unrolled:
                 loop.search(execution, partial(body, iteration))

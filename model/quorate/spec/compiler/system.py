@@ -381,9 +381,9 @@ class Compiler:
         for part in types.parts(type_):
             if isinstance(part, types.OtherType):
                 raise Refusal(part.reason)
+        layout.check_type(type_)
         if not self.is_extended:
             layout.check_finite(type_, has_symbols=has_symbols)
-        layout.check_type(type_)
         for part in types.parts(type_):
             if isinstance(part, RecordType):
                 self.constants.check_record(part.record)
@@ -539,6 +539,7 @@ class Compiler:
             frozenset(self.unrolled),
             frozenset(self.without),
             instance.fails_at_capacity,
+            self.is_extended,
         )
         table = cache.method_table(instance, settings)
         with self._compiling(next((m.name for m in instance.with_role(Role.INIT)), "")):

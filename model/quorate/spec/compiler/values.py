@@ -108,8 +108,11 @@ class Case:
 
 
 class Span(NamedTuple):
+    """Consecutive numbers. If the span `has_gaps`, a filter has removed the items of some."""
+
     start: Term
     length: Term
+    has_gaps: bool = False
 
 
 @dataclass(frozen=True, eq=False)
@@ -125,6 +128,14 @@ class Container(Value):
 
     def with_cases(self, cases: Iterable[Case]) -> "Container":
         return container(self.cls, cases, self.ordered)
+
+    @property
+    def has_positions(self) -> bool:
+        return self.ordered or bool(self.span and not self.span.has_gaps)
+
+
+class NewList(Container):
+    """A list without positions that has just been built. Unlike a range, it can be appended to."""
 
 
 @dataclass(frozen=True, eq=False)

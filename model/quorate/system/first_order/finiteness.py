@@ -30,8 +30,9 @@ def _is_confined(variable: Term, body: Term, unconfined: frozenset[Term]) -> boo
     if not fo.is_infinite(variable.domain):
         return True
     bounds = _bounds(variable, body, unconfined | {variable})
-    if isinstance(variable.domain, fo.Numbers) and variable.domain.low is not None:
-        bounds |= _Bounded.BELOW
+    if isinstance(domain := variable.domain, fo.Numbers):
+        bounds |= _Bounded.NEITHER if domain.low is None else _Bounded.BELOW
+        bounds |= _Bounded.NEITHER if domain.high is None else _Bounded.ABOVE
     return bounds == _Bounded.BOTH
 
 
