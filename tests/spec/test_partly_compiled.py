@@ -37,7 +37,7 @@ class Counter:
 class Lock({base}):
     inside: set[Node] = set()
     entries: dict[Node, bool] = q.each(False)
-    events: list[Node] = []
+    events: list[Node | float] = []
 
     @q.action
     def enter(self, node: Node):

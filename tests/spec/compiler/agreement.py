@@ -2,10 +2,17 @@
 
 import itertools
 import linecache
+from collections import deque
+from dataclasses import replace
+from functools import partial
 
 from quorate.spec.compiler import compile_spec
+from quorate.spec.compiler.logic import conjuncts
+from quorate.spec.compiler.slicing import compile_slice
+from quorate.spec.compiler.system import RAISES
 from quorate.spec.interpreter import Interpreter, SpecError, key
 from quorate.spec.language import Role
+from quorate.spec.types import within
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import evaluate, rows, successor
 
@@ -32,14 +39,17 @@ def outcome(function, *arguments):
 class Agreement:
     """Unless it is `exact`, the compiled spec may fail where another order of a set would."""
 
+    window = None
+    compile = staticmethod(compile_spec)
+
     def __init__(self, instance, exact=True):
         self.instance, self.exact = instance, exact
-        self.compiled = compile_spec(instance)
+        self.compiled = self.compile(instance)
         self.interpreter = Interpreter(instance)
         self.sizes = {sort.__name__: len(members) for sort, members in instance.members.items()}
 
     def holds(self, formula, interpretation):
-        return evaluate(formula, interpretation, self.sizes)
+        return evaluate(formula, interpretation, self.sizes, window=self.window)
 
     def check_initial_states(self):
         """On every interpretation of the symbols, so the encoding is one-to-one."""
@@ -131,3 +141,90 @@ class Agreement:
                 if key(after) not in seen:
                     seen.add(key(after))
                     states.append(after)
+
+
+class _UnpickedError(Exception):
+    """A term needs a row of a hidden input that has no value yet."""
+
+
+class _Picks(dict):
+    def __init__(self, symbol):
+        self.symbol = symbol
+
+    def __missing__(self, row):
+        raise _UnpickedError(self, row)
+
+
+class ExtendedAgreement(Agreement):
+    """Compares all outcomes of a step. Keys and set items must stay in the window."""
+
+    window = range(-3, 7)
+
+    @staticmethod
+    def compile(instance):
+        slice_ = compile_slice(instance)
+        for cause in slice_.omissions.causes:
+            raise cause
+        return slice_.spec
+
+    def holds(self, formula, interpretation):
+        holds = super().holds
+        return any(self._for_picks(formula.symbols, interpretation, partial(holds, formula)))
+
+    def _for_picks(self, symbols, known, compute):
+        """Yield a result for all values of those rows of the unknown symbols that are read."""
+        tables = {symbol: _Picks(symbol) for symbol in symbols} | known
+        try:
+            yield compute(tables)
+        except _UnpickedError as error:
+            table, row = error.args
+            for table[row] in fo.values(table.symbol.result, self.sizes, self.window):
+                yield from self._for_picks((), tables, compute)
+            del table[row]
+
+    def check(self, state):
+        encoded = self.compiled.encode(state)
+        assert self.compiled.decode(encoded) == state
+        assert all(self.holds(lemma.formula, encoded) for lemma in self.compiled.system.lemmas)
+        self._check_properties(state, encoded)
+        return [
+            after
+            for method, action in zip(
+                self.instance.actions, self.compiled.system.actions, strict=True
+            )
+            for arguments in self.interpreter.choices(method, state)
+            for after in self._check_outcomes(method, action, state, arguments)
+        ]
+
+    def _fits_window(self, state):
+        lists = (part for part in within(state) if isinstance(part, list | deque | tuple))
+        return all(len(items) in self.window for items in lists)
+
+    def _check_outcomes(self, method, action, state, arguments):
+        compiled, context = self.compiled, (method.name, arguments, state)
+        encoded, inputs = compiled.encode(state), compiled.encode_arguments(method.name, arguments)
+        outcomes = [after for _, after in self.interpreter.outcomes(method, state, arguments)]
+        states = [after for after in outcomes if not isinstance(after, SpecError)]
+        if not all(map(self._fits_window, states)):
+            return []
+        fails = any(
+            other.name == action.name + RAISES and self.holds(other.guard, encoded | inputs)
+            for other in (compiled.errors.system.actions if compiled.errors else ())
+        )
+        if fails and not self.exact:
+            return states
+        assert fails == (len(states) < len(outcomes)), context
+        # Evaluating these parts once, and not for every pick, saves most of the time.
+        fixed = [c for c in conjuncts(action.guard) if c.symbols <= (encoded | inputs).keys()]
+        if not self.holds(fo.and_(*fixed), encoded | inputs):
+            assert not states, context
+            return []
+        rest = (part for part in conjuncts(action.guard) if part not in fixed)
+        action = replace(action, guard=fo.and_(*rest))
+        step = partial(successor, action, encoded, sizes=self.sizes, window=self.window)
+        results = self._for_picks(action.parameters, inputs, step)
+        actual = [after for after in results if after is not None]
+        expected = [*map(compiled.encode, states)]
+        assert all(after in actual for after in expected), context
+        assert all(after in expected for after in actual) or not self.exact, context
+        return states

@@ -6,11 +6,13 @@ import textwrap
 from quorate.spec.instance import SpecInstance
 from quorate.spec.types import (
     DictType,
+    IntType,
     ListType,
     RecordType,
     SetType,
     TupleType,
     UnionType,
+    parts,
     values_of,
 )
 from tests.spec.compiler.agreement import module_of
@@ -100,6 +102,43 @@ class Tested(Base):
         return False
 """
 
+_RECORDS = """
+@dataclass
+class Cell:
+    val: int = 0
+    peers: set[Node] = dataclasses.field(default_factory=set)
+    past: list[int] = dataclasses.field(default_factory=list)
+
+    def bump(self, by=1):
+        self.val += by
+        return self.val
+
+    @property
+    def grown(self):
+        self.past.append(0)
+        return self.past
+
+@dataclass
+class Job:
+    done: bool = False
+    cost: Small = 0
+
+@dataclass
+class Chore(Job):
+    pass
+
+@dataclass
+class Desk:
+    job: Job = dataclasses.field(default_factory=Job)
+    next: Job | None = None
+
+class Point(NamedTuple):
+    x: int
+    y: int
+
+"""
+EXTENDED_HEAD = HEAD.replace("class Base", _RECORDS + "class Base")
+
 ATTRIBUTES = {
     "flag": "bool = False",
     "x": "Small = 0",
@@ -144,11 +183,34 @@ ATTRIBUTES = {
     "weight": 'q.Const[dict[Node, int]] = {"node1": 1, "node2": 2}',
     "voters": 'q.Const[set[Node]] = {"node2"}',
     "quorums": 'q.Const[set[frozenset[Node]]] = {frozenset({"node1"})}',
+    # Only the extended compilation accepts these.
+    "xs": "list[int] = [1, 0]",
+    "ys": "list[int] = []",
+    "row": "tuple[int, ...] = (1,)",
+    "rows": "list[tuple[int, ...]] = [(), (1, 2)]",
+    "waiting": "deque[Node] = deque()",
+    "mail": "list[Ping | Pong] = []",
+    "holes": "list[Small | None] = [None]",
+    "points": "list[Point] = [Point(0, 1)]",
+    "lists": "dict[Node, list[int]] = q.each([])",
+    "batches": "dict[int, list[int]] = {1: [2]}",
+    "backup": "list[int] | None = None",
+    "total": "int = 0",
+    "ids": "set[int] = {1}",
+    "tagged": "set[tuple[Node, int | None]] = set()",
+    "slots": "dict[int, Node] = {}",
+    "everywhere": "dict[int, bool] = q.each(False)",
+    "cell": "Cell = Cell(1, past=[2])",
+    "cells": "dict[Node, Cell] = q.each(Cell())",
+    "job": "Job | None = None",
+    "jobs": "dict[int, Job] = {0: Job(True)}",
+    "backlog": "list[Job] = []",
+    "desk": "Desk = Desk()",
 }
 PARAMETERS = {"n": "Node", "m": "Node", "r": "Round", "yes": "bool", "chosen": "set[Node]"}
 
 
-def text_of(body, result="True", decorator="q.action"):
+def text_of(body, result="True", decorator="q.action", head=HEAD):
     """It has only the attributes and parameters that it uses."""
     used = set(re.findall(r"self\.(\w+)", f"{body} {result}".replace("is_idle", "phase")))
 
@@ -165,7 +227,7 @@ def text_of(body, result="True", decorator="q.action"):
         f"def step(self{parameters(body)}) -> None:",
         textwrap.indent(body, "    "),
     ]
-    return HEAD + textwrap.indent("\n".join(members), "    ") + "\n"
+    return head + textwrap.indent("\n".join(members), "    ") + "\n"
 
 
 def instance_of(text, **options):
@@ -179,6 +241,12 @@ def random_state(agreement, random):
 
     def value(type_, name, depth=0):
         match type_:
+            case IntType(None, None):
+                return random.randint(-1, 2)
+            case SetType(item, False) if IntType() in parts(item):
+                return {value(item, name) for _ in range(random.randint(0, 3))}
+            case DictType(IntType(None, None) as key, item):
+                return {k: value(item, name, depth + 1) for k in value(SetType(key, False), name)}
             case SetType(item, frozen):
                 share = random.choice((0.2, 0.6))
                 items = (v for v in values_of(item, members) if random.random() < share)
@@ -188,7 +256,7 @@ def random_state(agreement, random):
                 keys = (k for k in values_of(key, members) if random.random() < share)
                 return {k: value(item, name, depth + 1) for k in keys}
             case ListType(cls, item, longest):
-                return cls(value(item, name) for _ in range(random.randint(0, longest)))
+                return cls(value(item, name) for _ in range(random.randint(0, longest or 3)))
             case UnionType(options):
                 return value(random.choice(options), name, depth)
             case RecordType(record, fields):

@@ -15,7 +15,7 @@ from tests.spec.compiler.agreement import module_of
 TEMPLATE = """
 import copy
 from dataclasses import dataclass
-from itertools import combinations
+from itertools import permutations
 import quorate as q
 
 class Node(q.Sort):
@@ -23,6 +23,8 @@ class Node(q.Sort):
 
 @dataclass
 class Box:
+    weight: float = 0.5
+
     def extend(self, items):
         items.clear()
 
@@ -49,7 +51,7 @@ class Spec(q.Spec):
     held: set[Node] = set()
     votes: dict[Node, set[Node]] = q.each(set())
     flag: bool = False
-    log: list[int] = []
+    log: list[int | float] = []
 
     @property
     def holders(self):
@@ -91,9 +93,33 @@ class Spec(q.Spec):
 EVERY = {"held", "votes", "flag"}
 
 
-def instance_with(body, before=""):
+RECORD = """
+from dataclasses import dataclass, field, replace
+
+@dataclass
+class Cell:
+    is_on: bool = False
+    marks: set[bool] = field(default_factory=set)
+
+    def count(self):
+        self.is_on = bool(f"{self}")
+
+    def items(self):
+        self.is_on = True
+        return []
+
+    @property
+    def touched(self):
+        self.is_on = True
+"""
+WITH_RECORDS = TEMPLATE.replace(
+    "    flag:", "    cell: Cell = Cell()\n    cells: dict[Node, Cell] = q.each(Cell())\n    flag:"
+)
+
+
+def instance_with(body, before="", template=TEMPLATE):
     role = "process" if "yield" in body else "action"
-    text = TEMPLATE.format(role=role, body=textwrap.indent(body, " " * 8))
+    text = template.format(role=role, body=textwrap.indent(body, " " * 8))
     return SpecInstance(module_of(before + text)["Spec"])
 
 
@@ -123,7 +149,7 @@ def check_every_step_is_kept(instance, slice_):
         ("print(f'{self.votes}', sorted(self.votes, key=str), copy.deepcopy(self.votes))", ""),
         ("self.log += [len(s) for s in self.votes.values()]", ""),
         ("self.log = [size(self.votes[node]), len(self.holders)]", ""),
-        ("q.require(any(a in self.held for a, b in combinations(self.held, 2)))", ""),
+        ("q.require(any(a in self.held for a, b in permutations(self.held, 2)))", ""),
         ("self.flag = True\nif self.log:\n    return\nself.log.clear()", ""),
         ("n = len(self.log)\nyield\nself.log = [n]\nself.flag = True", ""),
         ("self.grant(node, f'to {node}')\nself.grant(node, why=self.log)", ""),
@@ -180,6 +206,32 @@ def test_a_slice_loses_only_what_omitted_code_may_change(body, lost):
 
 
 @pytest.mark.parametrize(
+    ("body", "lost"),
+    [
+        ("print(self.cell, self.cells[node])\nself.cell.is_on = True", ""),
+        ("self.cell.is_on = bool(self.log)", "cell"),
+        ("self.cell.count()", "cell"),
+        ("print(self.cell.touched)", "cell"),
+        ("print([v for _, v in self.cell.items()])", "cell"),
+        ("copy.copy(self.cell).marks.add(True)", "cell"),
+        ("replace(self.cell).marks.add(True)", "cell"),
+        ("own = self.cells[node]\nif self.log:\n    own.is_on = True", "cells"),
+        ("marks = self.cell.marks\nif self.log:\n    marks.add(True)", "cell"),
+        ("for own in list(self.cells.values()):\n    own.is_on = True", "cells"),
+        ("print([own.count() for own in self.cells.values()])", "cells"),
+        ("new = Cell()\nself.cell = new\nnew.is_on = True", "cell"),
+        ("new = Cell()\nnew.count()\nself.flag = new.is_on", "flag"),
+        ("new = [n for n in Node]\nsame = new\nempty(same)\nself.flag = not new", "flag"),
+    ],
+)
+def test_a_slice_loses_a_record_that_omitted_code_may_change(body, lost):
+    instance = instance_with(body, RECORD, WITH_RECORDS)
+    slice_ = compile_slice(instance)
+    check_every_step_is_kept(instance, slice_)
+    assert slice_.omissions.attributes.keys() == {"log", *lost.split()}
+
+
+@pytest.mark.parametrize(
     ("before", "change", "read"),
     [
         ("SEEN = set()", "SEEN.add(1)", "bool(SEEN)"),
@@ -215,15 +267,15 @@ class Spec(q.Spec):
 
 
 def test_every_blocker_is_listed_with_its_line_and_field():
-    body = "while self.flag:\n    self.flag = not f'{node}'\n(holder,) = self.held"
+    body = "while self.flag:\n    self.flag = not f'{node}'\nholder = str(node)"
     lines = TEMPLATE.format(role="action", body=body).split("\n")
     found = [
         (lines[blocker.place.line - 1].strip(), blocker.place.key)
         for blocker in blockers(compile_slice(instance_with(body)))
     ]
     assert found == [
-        ("log: list[int] = []", "log"),
+        ("log: list[int | float] = []", "log"),
         ("while self.flag:", "step (affects flag)"),
         ("self.flag = not f'{node}'", "step"),
-        ("(holder,) = self.held", "step"),
+        ("holder = str(node)", "step"),
     ]

@@ -20,6 +20,8 @@ def _grammar(draw, features):
     pools = [list(GRAMMARS["compiled"]["attributes"])] * 2
     if "python" in features:
         pools.append(list(GRAMMARS["python"]["attributes"]))
+    if "extended" in features:
+        pools[1:] = [["xs"], list(GRAMMARS["extended"]["attributes"])]
     if "crashes" in features:
         pools[0] = _NODE_DICTS
     attributes = [draw(st.sampled_from(pool)) for pool in pools]
@@ -56,6 +58,8 @@ def _draft(grammar, features, sizes):
             "<write>\n<do>",
             pick("<leak>", "<leak>", "<guard>\n<leak>", "<guard>\n<do>", "<do>"),
         ]
+    if "extended" in features:
+        forms += ["<grow>", pick("<do>", "<loop>")]
     if "processes" in features:
         body = grammar.expand("m, k = n, 1\n<process>", 3)
         draft.add(
@@ -163,6 +167,15 @@ def leaking(draw, leak):
 
 
 @st.composite
+def extended_steps(draw):
+    """A spec for comparing single steps, which needs no solver and no true property."""
+    grammar = _grammar(draw, ["extended"])
+    draft = _draft(grammar, ["extended"], "2")
+    draft.add("always", "holds", grammar.expand("return <bool>"))
+    return draft.source()
+
+
+@st.composite
 def histories(draw):
     """Each client is a process with its own calls. One node runs them all, and may crash."""
     grammar = Grammar(draw, ["histories"], GRAMMARS["histories"]["attributes"])
@@ -194,4 +207,5 @@ KINDS = {
     "refinement": fixed_size("refinement", optional=["processes", "network"]),
     "any_size": any_size(),
     "any_size_uncompiled": any_size("uncompiled"),
+    "any_size_extended": any_size("extended"),
 }

@@ -7,11 +7,16 @@ from hypothesis import HealthCheck, Phase, assume, given, reject, seed, settings
 
 import quorate as q
 from quorate.engines.spec_search.lazy import Reader
+from quorate.spec.compiler import execution
+from quorate.spec.compiler.lists import Lists
+from quorate.spec.compiler.loops import UnorderedLoop
 from quorate.spec.compiler.statements import Statements
 from quorate.spec.history_summaries import Summaries
+from quorate.spec.instance import SpecInstance
+from tests.spec.compiler.agreement import ExtendedAgreement, module_of
 from tests.spec.fuzzing.comparison import Comparison
-from tests.spec.fuzzing.strategies import KINDS, LEAKS, leaking
-from tests.sweeping import TIMES, more, one_in
+from tests.spec.fuzzing.strategies import KINDS, LEAKS, extended_steps, leaking
+from tests.sweeping import TIMES, examples, more, one_in
 
 pytestmark = pytest.mark.slow
 
@@ -64,6 +69,16 @@ def test_no_proof_for_any_size_overlooks_uncompiled_code(leak):
     fuzz(leaking(leak), 1 + TIMES // 5)
 
 
+@examples(8, suppress_health_check=list(HealthCheck))
+@given(extended_steps())
+def test_extended_steps_agree_with_the_interpreter(source):
+    try:
+        agreement = ExtendedAgreement(SpecInstance(module_of(source)["Generated"]))
+    except q.InputError:
+        reject()
+    agreement.check_reachable(5)
+
+
 def omit_dicts_from_cache_key(monkeypatch):
     """A call that reads a whole dict is cached as if it had not read it."""
     monkeypatch.setattr(
@@ -81,6 +96,19 @@ def compile_branches_as_guards(monkeypatch):
         original(self, node)
 
     monkeypatch.setattr(Statements, "_statement", statement)
+
+
+def ignore_index_errors(monkeypatch):
+    """An index counts from the front, and is never out of range."""
+    monkeypatch.setattr(Lists, "_existing", lambda _self, _sequence, index: index)
+
+
+def ignore_changes_of_records(monkeypatch):
+    monkeypatch.setattr(execution, "_changed_record", lambda old, *_: old)
+
+
+def skip_search_loops(monkeypatch):
+    monkeypatch.setattr(UnorderedLoop, "search", lambda *_: None)
 
 
 def merge_histories_with_different_results(monkeypatch):
@@ -107,6 +135,9 @@ def merge_histories_with_different_results(monkeypatch):
                 (merge_histories_with_different_results, "histories", "is PROVED"),
                 (omit_dicts_from_cache_key, "python", "is PROVED"),
                 (compile_branches_as_guards, "any_size", "is PROVED"),
+                (ignore_index_errors, "any_size_extended", "is PROVED"),
+                (ignore_changes_of_records, "any_size_extended", "is PROVED"),
+                (skip_search_loops, "any_size_extended", "is PROVED"),
             ]
         ),
     ],
