@@ -178,7 +178,8 @@ class ExtendedAgreement(Agreement):
             yield compute(tables)
         except _UnpickedError as error:
             table, row = error.args
-            for table[row] in fo.values(table.symbol.result, self.sizes, self.window):
+            for value in fo.values(table.symbol.result, self.sizes, self.window):
+                table[row] = value
                 yield from self._for_picks((), tables, compute)
             del table[row]
 

@@ -9,7 +9,7 @@ from functools import cache
 from typing import Any
 
 from quorate.spec import types
-from quorate.spec.compiler import layout, values
+from quorate.spec.compiler import type_rules, values
 from quorate.spec.compiler.execution import labels_in
 from quorate.spec.compiler.source import check_class, source_of
 from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value, list_of
@@ -82,7 +82,7 @@ class Constants:
         )
 
     def structured(self, type_: Type) -> Type:
-        return layout.structured(type_) if self.is_extended else type_
+        return type_rules.structured(type_) if self.is_extended else type_
 
     def check_record(self, cls: type) -> None:
         check_class(cls, may_be_mutable=self.is_extended)
@@ -116,18 +116,19 @@ class Constants:
 
     def _typed(self, written: Any, type_: Type) -> Value:
         value, members = self._sample.value(written, type_), self._sample.instance.members
-        fitting = [t for t in layout.alternatives(type_) if has_type(value, t, members)]
+        fitting = [t for t in type_rules.alternatives(type_) if has_type(value, t, members)]
         if not fitting:
             raise Refusal(_SUBCLASS)
         match type_ := fitting[0]:
-            case RecordType(cls, declared) if layout.is_mutable(type_):
+            case RecordType(cls, declared) if type_rules.is_mutable(type_):
                 return Product(cls, tuple(self._typed(getattr(value, n), t) for n, t in declared))
             case DictType(key, item) if isinstance(written, Each):
                 each = self._typed(written.value, item)
                 return Container(
                     dict,
                     tuple(
-                        dataclasses.replace(c, value=each) for c in layout.shapes(key, self.members)
+                        dataclasses.replace(c, value=each)
+                        for c in type_rules.shapes(key, self.members)
                     ),
                 )
             case DictType(key, item):
@@ -152,7 +153,7 @@ class Constants:
         """One case for all members, so that a sum over them is one SUM."""
         if not collection.cases or not isinstance(key, SortType):
             return collection
-        [shape] = layout.shapes(key, self.members)
+        [shape] = type_rules.shapes(key, self.members)
         present, value = values.lookup(collection, shape.item)
         is_full = len(collection.cases) == self.sizes.get(key.sort.__name__)
         case = Case(shape.variables, TRUE if is_full else present, shape.item, value)

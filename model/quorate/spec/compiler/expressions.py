@@ -5,29 +5,28 @@ import builtins
 import enum
 import inspect
 import itertools
-from abc import ABC, abstractmethod
+from abc import abstractmethod
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
-from functools import partial
 from types import FunctionType, UnionType
 from typing import Any
 
 from quorate.errors import Place
 from quorate.spec import language, network, processes
 from quorate.spec.compiler import functions, idioms, lists, logic, values
+from quorate.spec.compiler.comprehensions import Comprehensions
 from quorate.spec.compiler.constants import Constants
 from quorate.spec.compiler.execution import (
     Execution,
     Read,
     Reference,
     Root,
-    Write,
     fields,
     immutable,
 )
-from quorate.spec.compiler.functions import Functions
+from quorate.spec.compiler.frames import UNBOUND
 from quorate.spec.compiler.library import Library
 from quorate.spec.compiler.loops import DependsOnOrder, FromAnyIteration
 from quorate.spec.compiler.methods import Methods
@@ -49,8 +48,6 @@ from quorate.spec.compiler.values import (
 from quorate.spec.types import SortType
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Op, Term, and_, not_, or_
-
-UNBOUND = Value()
 
 
 @dataclass(frozen=True, eq=False)
@@ -74,18 +71,6 @@ class BoundMethod(Value):
     function: FunctionType | str
 
 
-@dataclass
-class Frame:
-    """A call of a function. `exits` are the flags that end the present block: that for `return`,
-    then those for `break` and `continue`."""
-
-    source: Source
-    names: dict[str, Root]
-    receiver: Value
-    result: Root
-    exits: list[Root] = field(default_factory=list)
-
-
 class Unroll(Exception):
     """The method must be compiled again, with this loop unrolled."""
 
@@ -93,30 +78,20 @@ class Unroll(Exception):
         self.loop = loop
 
 
-class Expressions(ABC):
+class Expressions(Comprehensions):
     """Calls of `require` at the places `without` are left out; `requirements` collects the rest."""
 
     def __init__(self, execution: Execution, constants: Constants, without: set[Place]) -> None:
-        self.execution = execution
+        super().__init__(Library(execution, constants))
         self.constants = constants
-        self.library = Library(execution, constants)
-        self.functions = Functions(self.library)
         self.methods = Methods(self.library, self.functions)
         self.without = without
         self.requirements: dict[Place, str] = {}
-        self.frames: list[Frame] = []
         self.has_order: set[ast.For] = set()
 
     @abstractmethod
     def call(self, function: Any, arguments: Sequence[Value], named: Mapping[str, Value]) -> Value:
         """Compiles a call to a function that is written in Python."""
-
-    @abstractmethod
-    def assign(self, target: ast.expr, value: Value) -> None: ...
-
-    @property
-    def frame(self) -> Frame:
-        return self.frames[-1]
 
     @contextmanager
     def at(self, node: ast.AST) -> Iterator[None]:
@@ -548,30 +523,6 @@ class Expressions(ABC):
             lambda option: read(self.execution, identity, getattr(option, "value", None)),
         )
 
-    def _extreme_by_key(self, op: Op, node: ast.Call) -> Value:
-        named = {keyword.arg: keyword.value for keyword in node.keywords}
-        key, default = named.pop("key"), named.pop("default", None)
-        if named or not node.args or (default and len(node.args) > 1):
-            raise Refusal("the arguments do not match the signature; correct the call")
-        items = node.args[0] if len(node.args) == 1 else ast.Tuple(node.args, ast.Load())
-        if isinstance(items, ast.GeneratorExp):
-            items = ast.ListComp(items.elt, items.generators)
-        name, body = _applied(key)
-        item = ast.Name(name, ast.Load())
-        clause = ast.comprehension(ast.Name(name, ast.Store()), items, [], 0)
-        # The new nodes get the place of the call.
-        ast.fix_missing_locations(ast.copy_location(ast.DictComp(body, item, [clause]), node))
-
-        def pair() -> Case:
-            return Case((), TRUE, immutable(self.expression(body)), self.expression(item))
-
-        keyed = self._comprehension([clause], pair, may_repeat=True)
-        logged = len(self.execution.log)
-        otherwise = self.expression(default) if default else None
-        if any(isinstance(access, Write) for access in self.execution.log[logged:]):
-            raise Refusal("the default may change the items; compute it in a line of its own")
-        return self.functions.extreme(op, keyed, otherwise, has_key=True)
-
     def _union(self, node: ast.expr) -> Value:
         """Classes, which `|` may join."""
         if isinstance(node, ast.BinOp) and isinstance(node.op, ast.BitOr):
@@ -646,133 +597,6 @@ class Expressions(ABC):
             self.execution.require(has_room)
         return NONE
 
-    # Comprehensions
-
-    def _listed(
-        self, node: ast.SetComp | ast.ListComp | ast.GeneratorExp, may_repeat: bool = False
-    ) -> Container:
-        def item() -> Case:
-            return Case((), TRUE, immutable(self.expression(node.elt)))
-
-        return self._comprehension(node.generators, item, may_repeat)
-
-    def _quantifier(
-        self, is_all: bool, element: ast.expr, clauses: list[ast.comprehension]
-    ) -> Term:
-        def decides() -> Case:
-            return Case((), not_(self.test(element)) if is_all else self.test(element), NONE)
-
-        def cases_in(items: Value) -> Sequence[Case]:
-            return self._comprehension(
-                clauses, decides, may_repeat=True, stops=True, first=items
-            ).cases
-
-        first = self.expression(clauses[0].iter)
-        if isinstance(first, values.Combinations):
-            cases: Sequence[Case] = [*self._in_any_order(first, cases_in)]
-        else:
-            cases = cases_in(first)
-        if is_all:
-            return and_(*(logic.forall(case.variables, not_(case.condition)) for case in cases))
-        return _has_any(cases)
-
-    def _in_any_order(
-        self, combinations: values.Combinations, cases_in: Callable[[Value], Sequence[Case]]
-    ) -> Iterator[Case]:
-        """Yield the combinations that decide `all` or `any`.
-
-        It counts as an error if the order within a combination matters, so `no-errors` has to
-        prove that it does not.
-        """
-        iteration = self.library.iteration(combinations.items)
-        for case in values.arrangements(iteration.cases, combinations.size):
-            assert isinstance(case.item, Product)
-            with self.execution.for_each(case):
-                rows = itertools.permutations(map(iteration.element, case.item.items))
-                decides = [_has_any(cases_in(Product(tuple, (Product(tuple, r),)))) for r in rows]
-                self.execution.fail(and_(or_(*decides), not_(and_(*decides))))
-            yield case.only_if(decides[0])
-
-    def _comprehension(
-        self,
-        clauses: Sequence[ast.comprehension],
-        element: Callable[[], Case],
-        may_repeat: bool = False,
-        stops: bool = False,
-        first: Value | None = None,
-    ) -> Container:
-        """The list of the elements. If it `stops`, nothing is evaluated after the first.
-        `first` is the value of the first clause's iterable, if that has been evaluated."""
-        execution, frame, ordered = self.execution, self.frame, True
-        span: values.Span | None = None
-
-        def cases_for(
-            level: int, case: Case, item: Callable[[], Value], reached: Term
-        ) -> list[Case]:
-            with execution.for_each(case.only_if(reached)):
-                self.assign(clauses[level].target, item())
-                return [
-                    replace(
-                        inner,
-                        variables=case.variables + inner.variables,
-                        condition=and_(case.condition, inner.condition),
-                    )
-                    for inner in filtered(level)
-                ]
-
-        def cases_from(level: int, iterable: Value) -> list[Case]:
-            nonlocal ordered, span
-            iteration = self.library.iteration(iterable, may_repeat)
-            ordered &= iteration.ordered
-            if len(clauses) == 1 and iteration.span and not stops:
-                span = iteration.span._replace(has_gaps=True) if clauses[0].ifs else iteration.span
-            cases: list[Case] = []
-            for case in iteration.cases:
-                reached = not_(_has_any(cases)) if stops and iteration.ordered else TRUE
-                if execution.simplified(and_(case.condition, reached)) is FALSE:
-                    continue
-                item = partial(iteration.element, case.item)
-                if stops and iteration.span:
-                    # An item after the deciding one raises no error.
-                    with execution.trial():
-                        decides = cases_for(level, replace(case, variables=()), item, TRUE)
-                    reached = logic.never_before(case.variables[0], _has_any(decides))
-                cases += cases_for(level, case, item, reached)
-            return [case for case in cases if case.condition is not FALSE]
-
-        def filtered(level: int) -> list[Case]:
-            condition = TRUE
-            for test in clauses[level].ifs:
-                condition = and_(condition, self.test(test))
-                if condition is FALSE:
-                    return []
-                execution.assume(condition)
-            if level + 1 == len(clauses):
-                return [element().only_if(condition)]
-            inner = cases_from(level + 1, self.expression(clauses[level + 1].iter))
-            return [replace(case, condition=and_(condition, case.condition)) for case in inner]
-
-        first = first or self.expression(clauses[0].iter)
-        names, outside = frame.names, set(execution.store)
-        own = {name: Root(name) for clause in clauses for name in assigned_names(clause.target)}
-        frame.names = names | own
-        execution.store |= dict.fromkeys(own.values(), UNBOUND)
-        logged, requires = len(execution.log), execution.requires
-        choices = execution.choices
-        cases = cases_from(0, first)
-        if not may_repeat:
-            # Every item is visited exactly once, so each may make a choice of its own.
-            requires += execution.choices - choices
-        frame.names = names
-        for root in own.values():
-            del execution.store[root]
-        written = {access.root for access in execution.log[logged:] if isinstance(access, Write)}
-        if written & outside or execution.requires > requires:
-            raise Refusal(
-                "a comprehension cannot assign, change or require anything; use a for loop"
-            )
-        return values.container(list, cases, ordered, span)
-
 
 def _flattened(collections: ast.expr) -> ast.SetComp:
     """Return a comprehension for the union of several collections."""
@@ -788,36 +612,12 @@ def _flattened(collections: ast.expr) -> ast.SetComp:
     return ast.fix_missing_locations(ast.copy_location(union, collections))
 
 
-def _applied(key: ast.expr) -> tuple[str, ast.expr]:
-    """The name of a variable, and the result of a key function for it."""
-    match key:
-        case ast.Lambda(ast.arguments([], [parameter], None, [], _, None, []), body):
-            return parameter.arg, body
-    name = "the item"
-    return name, ast.Call(key, [ast.Name(name, ast.Load())], [])
-
-
 def _divides(node: ast.expr) -> bool:
     """Whether it is a division with `/`, perhaps with something added or subtracted."""
     match node:
         case ast.BinOp(left, ast.Add() | ast.Sub()):
             return _divides(left)
     return isinstance(node, ast.BinOp) and isinstance(node.op, ast.Div)
-
-
-def _has_any(cases: Sequence[Case]) -> Term:
-    return or_(*(logic.exists(case.variables, case.condition) for case in cases))
-
-
-def assigned_names(node: ast.AST) -> Iterator[str]:
-    """Leaves out those that only `+=` and the like assign, and those of comprehensions."""
-    match node:
-        case ast.Name(name, ast.Store()) | ast.MatchAs(name=str(name)):
-            yield name
-    for child in ast.iter_child_nodes(node):
-        is_own = isinstance(node, ast.AugAssign | ast.comprehension) and child is node.target
-        if not is_own:
-            yield from assigned_names(child)
 
 
 def _correction(name: str, known: list[str]) -> str:

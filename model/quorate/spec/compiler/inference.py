@@ -6,7 +6,7 @@ from collections.abc import Collection, Hashable, Iterable
 from dataclasses import replace
 
 from quorate.spec import types
-from quorate.spec.compiler import layout, logic, values
+from quorate.spec.compiler import logic, type_rules, values
 from quorate.spec.compiler.values import Atom, Container, Known, Product, Refusal, Value
 from quorate.spec.types import (
     DictType,
@@ -60,10 +60,10 @@ def type_of(value: Value, facts: Collection[Term]) -> Type:
 def joined(*parts: Type) -> Type:
     """Return a type that contains all these types."""
     options: dict[Hashable, Type] = {}
-    for option in (option for part in parts for option in layout.alternatives(part)):
+    for option in (option for part in parts for option in type_rules.alternatives(part)):
         shape = _shape(option)
         options[shape] = _merged(options[shape], option) if shape in options else option
-    merged = layout.alternatives(UnionType(tuple(options.values())))
+    merged = type_rules.alternatives(UnionType(tuple(options.values())))
     return merged[0] if len(merged) == 1 else UnionType(tuple(merged))
 
 
@@ -103,9 +103,9 @@ def _merged(first: Type, second: Type) -> Type:
             return replace(own, item=joined(own.item, item))
         case ListType(cls, item, longest), ListType(_, other, other_longest):
             most = max(math.inf if n is None else n for n in (longest, other_longest))
-            is_short = most <= layout.LONGEST_LIST
+            is_short = most <= type_rules.LONGEST_LIST
             return ListType(cls, joined(item, other), int(most) if is_short else None)
         case (RecordType() | TupleType()) as left, (RecordType() | TupleType()) as right:
-            (cls, ours), (_, theirs) = layout.fields_of(left), layout.fields_of(right)
+            (cls, ours), (_, theirs) = type_rules.fields_of(left), type_rules.fields_of(right)
             return _product(cls, map(joined, ours.values(), theirs.values()))
     return first

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from quorate.spec import types
-from quorate.spec.compiler import layout, logic, values
+from quorate.spec.compiler import logic, type_rules, values
 from quorate.spec.compiler.constants import Constants
 from quorate.spec.compiler.execution import (
     Change,
@@ -152,7 +152,7 @@ class Library:
                     if sort not in self.constants.instance.sorts:
                         raise Refusal(f"the spec has no sort {sort.__name__}; name it in a type")
                     return values.container(
-                        set, layout.shapes(SortType(sort), self.constants.members)
+                        set, type_rules.shapes(SortType(sort), self.constants.members)
                     )
             return None
 

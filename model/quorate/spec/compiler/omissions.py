@@ -9,7 +9,7 @@ from typing import Any, TypeAlias
 
 from quorate.errors import InputError
 from quorate.spec import types
-from quorate.spec.compiler import layout
+from quorate.spec.compiler import type_rules
 from quorate.spec.compiler.effects import READ, Effects, Levels, lower
 from quorate.spec.compiler.source import NotCompiled
 from quorate.spec.instance import SpecInstance, place_of
@@ -27,14 +27,14 @@ _WITHOUT_OPERAND = {"init", "post_init", "init_subclass", "repr", "str", "hash",
 
 def mutable_layers(type_: types.Type) -> int:
     """Count the nested mutable objects in a compiled type, such as two for a dict of sets."""
-    match type_ := layout.structured(type_):
-        case types.RecordType(fields=fields) if layout.is_mutable(type_):
+    match type_ := type_rules.structured(type_):
+        case types.RecordType(fields=fields) if type_rules.is_mutable(type_):
             return 1 + max((mutable_layers(field) for _, field in fields), default=0)
         case types.UnionType(options):
             return max(map(mutable_layers, options))
         case types.DictType(value=value):
             return 1 + mutable_layers(value)
-    return int(layout.is_mutable(type_))
+    return int(type_rules.is_mutable(type_))
 
 
 class MethodOmissions:

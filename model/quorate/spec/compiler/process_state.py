@@ -12,7 +12,7 @@ from typing import Any
 
 from quorate.spec import types
 from quorate.spec.choices import sort_key
-from quorate.spec.compiler import inference, layout, logic, values
+from quorate.spec.compiler import inference, layout, logic, type_rules, values
 from quorate.spec.compiler.constants import Constants
 from quorate.spec.compiler.execution import Execution
 from quorate.spec.compiler.inference import NEVER
@@ -112,7 +112,7 @@ class ProcessLayout(Layout):
     def __init__(self, type_: ProcessType, prefix: str, constants: Constants) -> None:
         self.type, self.positions, self.types = type_, {**type_.positions}, {**type_.variables}
         name, self._parameters = type_.method.name, [t for _, t in type_.method.parameters]
-        self._scalars = [scalar for own in self._parameters if (scalar := layout.scalar(own))]
+        self._scalars = [scalar for own in self._parameters if (scalar := type_rules.scalar(own))]
         if len(self._scalars) < len(self._parameters) or types.IntType() in self._parameters:
             raise Refusal("give each parameter of the process a q.Sort, a q.Range or a Literal")
         domains = tuple(domain for _, domain in self._scalars)
@@ -196,7 +196,7 @@ class ProcessLayout(Layout):
 
     def _identities(self, members: Members) -> Iterator[tuple[Row, Any]]:
         """Yield the row of each process, and its key in the two attributes."""
-        (shape,) = layout.shapes(types.TupleType(tuple(self._parameters)), lambda _: [])
+        (shape,) = type_rules.shapes(types.TupleType(tuple(self._parameters)), lambda _: [])
         for row, identity in layout.Table("", shape, 0, None, "", self).items(members):
             yield row, identity[0] if len(identity) == 1 else identity
 

@@ -11,7 +11,8 @@ from quorate.errors import InputError
 from quorate.spec import choices
 from quorate.spec.compiler import functions, inference, library, values
 from quorate.spec.compiler.execution import Reference, Root
-from quorate.spec.compiler.expressions import UNBOUND, Frame, SpecObject
+from quorate.spec.compiler.expressions import SpecObject
+from quorate.spec.compiler.frames import UNBOUND, Frame
 from quorate.spec.compiler.process_state import Order, ProcessLayout, ProcessState, ProcessStep
 from quorate.spec.compiler.source import NotCompiled, Source
 from quorate.spec.compiler.statements import Statements

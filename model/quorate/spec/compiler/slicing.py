@@ -17,10 +17,11 @@ from typing import Any
 
 from quorate.errors import InputError, Place
 from quorate.spec import types
-from quorate.spec.compiler import layout, values
+from quorate.spec.compiler import type_rules, values
 from quorate.spec.compiler.effects import HISTORY_METHODS, READ, global_value
 from quorate.spec.compiler.execution import Execution, Reference, Root, immutable
-from quorate.spec.compiler.expressions import UNBOUND, Frame, SpecObject
+from quorate.spec.compiler.expressions import SpecObject
+from quorate.spec.compiler.frames import UNBOUND, Frame
 from quorate.spec.compiler.layout import Layout
 from quorate.spec.compiler.omissions import MethodOmissions, Omissions, Variable, mutable_layers
 from quorate.spec.compiler.processes import ProcessStatements
@@ -151,7 +152,7 @@ class _SliceCompiler(Compiler):
 
     def _check_source(self, method: Method, name: str, type_: types.Type) -> None:
         """Refuse a parameter whose encoding has all its values only because of an omitted guard."""
-        if any(map(_is_open_ended, types.parts(layout.structured(type_)))):
+        if any(map(_is_open_ended, types.parts(type_rules.structured(type_)))):
             for required in (r for r in required_in(method.function) if r.parameter == name):
                 cause = self.omissions.attributes.get(required.attribute)
                 if cause := cause or self.omissions.within[method.name].dropped_guard:
@@ -306,7 +307,7 @@ class _Slicer(Statements):
         if _layers(value, execution) or (varies and execution.is_in_loop):
             raise cause
         type_ = self.constants.finite(self.omissions.item_types[name])
-        if layout.has_type(value, type_) is not TRUE:
+        if type_rules.has_type(value, type_) is not TRUE:
             self.omissions.may_fail = self.omissions.may_fail or cause
 
     # Local variables

@@ -22,13 +22,8 @@ from quorate.spec.compiler.execution import (
     Write,
     fields,
 )
-from quorate.spec.compiler.expressions import (
-    UNBOUND,
-    Expressions,
-    Frame,
-    SpecObject,
-    assigned_names,
-)
+from quorate.spec.compiler.expressions import Expressions, SpecObject
+from quorate.spec.compiler.frames import UNBOUND, Frame, assigned_names
 from quorate.spec.compiler.library import Iteration
 from quorate.spec.compiler.loops import UnorderedLoop
 from quorate.spec.compiler.values import (

@@ -11,7 +11,7 @@ from typing import Any, TypeAlias, TypeVar
 
 from quorate.errors import InputError, Place
 from quorate.spec import language, types
-from quorate.spec.compiler import cache, layout, library, logic, values
+from quorate.spec.compiler import cache, layout, library, logic, type_rules, values
 from quorate.spec.compiler.constants import Constants, NewString
 from quorate.spec.compiler.execution import Execution, Root
 from quorate.spec.compiler.expressions import SpecObject, Unroll
@@ -349,7 +349,7 @@ class Compiler:
         if not isinstance(late := attribute.start, Late):
             return self.constants.start(attribute)
         value = self._evaluated(ast.parse(late.source, mode="eval").body, dict(late.scope), type_)
-        if layout.has_type(value, type_) is not TRUE:
+        if type_rules.has_type(value, type_) is not TRUE:
             raise Refusal("this initial value is not compiled; assign it in @q.init")
         return value
 
@@ -360,7 +360,7 @@ class Compiler:
                 eval(ast.unparse(callee), scope) is language.each
             ):
                 value = self._evaluated(inner, scope, item)
-                shapes = layout.shapes(key, self.constants.members)
+                shapes = type_rules.shapes(key, self.constants.members)
                 return values.container(dict, (replace(case, value=value) for case in shapes))
         text, execution = f"def start():\n    return {ast.unparse(start)}", Execution({}, False)
         own: dict[str, Any] = {}
@@ -381,13 +381,13 @@ class Compiler:
         for part in types.parts(type_):
             if isinstance(part, types.OtherType):
                 raise Refusal(part.reason)
-        layout.check_type(type_)
+        type_rules.check_type(type_)
         if not self.is_extended:
-            layout.check_finite(type_, has_symbols=has_symbols)
+            type_rules.check_finite(type_, has_symbols=has_symbols)
         for part in types.parts(type_):
             if isinstance(part, RecordType):
                 self.constants.check_record(part.record)
-            for option in layout.alternatives(part):
+            for option in type_rules.alternatives(part):
                 if isinstance(option, EnumType) and any(type(v) is not str for v in option.values):
                     self.spelt.add(values.domain_of(option))
                     for label in option.values:
@@ -465,7 +465,7 @@ class Compiler:
             if execution.may_change_state:
                 for root, old in before.items():
                     if root.type and execution.store[root] is not old:
-                        execution.fail(not_(layout.has_type(execution.store[root], root.type)))
+                        execution.fail(not_(type_rules.has_type(execution.store[root], root.type)))
                 return []
             if result is values.NONE:
                 raise Mistake("the property returns nothing; end it with return")
@@ -718,14 +718,14 @@ class Compiler:
         """Two formulas: the property holds for all (or some) parameters, and it can fail."""
         with _refusing(method.function, method.name):
             every = TupleType(tuple(self.constants.structured(t) for _, t in method.parameters))
-            if any(layout.is_mutable(part) for part in types.parts(every)):
+            if any(type_rules.is_mutable(part) for part in types.parts(every)):
                 raise Refusal(
                     "a property cannot range over sets or dicts; "
                     "declare the parameter as a q.Const attribute without a value"
                 )
             for type_ in every.items:
                 self._checked(type_, is_known=False)
-            shapes = layout.shapes(every, self.constants.members)
+            shapes = type_rules.shapes(every, self.constants.members)
         is_existential = method.role is Role.SOMETIMES
         formulas, errors = [], []
         for shape in shapes:
