@@ -183,7 +183,8 @@ ATTRIBUTES = {
     "weight": 'q.Const[dict[Node, int]] = {"node1": 1, "node2": 2}',
     "voters": 'q.Const[set[Node]] = {"node2"}',
     "quorums": 'q.Const[set[frozenset[Node]]] = {frozenset({"node1"})}',
-    # Only the extended compilation accepts these.
+}
+_EXTENDED_ATTRIBUTES = {
     "xs": "list[int] = [1, 0]",
     "ys": "list[int] = []",
     "row": "tuple[int, ...] = (1,)",
@@ -218,8 +219,9 @@ def text_of(body, result="True", decorator="q.action", head=HEAD):
         words = set(re.findall(r"\w+", text))
         return "".join(f", {name}: {type_}" for name, type_ in PARAMETERS.items() if name in words)
 
+    attributes = ATTRIBUTES | _EXTENDED_ATTRIBUTES
     members = [
-        *(f"{name}: {declared}" for name, declared in ATTRIBUTES.items() if name in used),
+        *(f"{name}: {declared}" for name, declared in attributes.items() if name in used),
         "@q.always",
         f"def holds(self{parameters(result)}) -> bool:",
         f"    return {result}",

@@ -10,6 +10,8 @@ from tests.spec.compiler.agreement import ExtendedAgreement, module_of
 from tests.spec.compiler.specs import EXTENDED_HEAD, instance_of, random_state, text_of
 from tests.sweeping import TIMES
 
+pytestmark = pytest.mark.slow
+
 LISTS = [
     "self.total = self.xs[self.x - 1]",
     "self.xs[self.x - 1] += 1",
@@ -52,6 +54,7 @@ FILTERS = [
     "self.xs = [e for e in self.xs if e != self.x]",
     "self.xs[:] = [2 // e for e in self.xs if e < 2]",
     "self.xs = [e for e in self.xs if e] + [0]",
+    "self.xs = [*[e for e in self.xs if e]][:1]",
     "self.waiting = deque(v for v in self.waiting if v != n)",
     "self.row = tuple(i for i in range(-1, self.total) if i)",
     "kept = [e for e in self.xs if e]\nself.total = len(kept)\nself.ys = kept",
@@ -72,6 +75,7 @@ LOOPS = [
     "new = [0]\nfor e in self.xs:\n    new.append(-e)\nself.xs = new",
     "new = []\nfor v in Node:\n    for e in self.lists[v]:\n        new.append(e)\n"
     "self.total = sum(new)",
+    "for i in range(self.x, len(self.xs)):\n    self.ys.append(self.xs[i])",
     "for v in self.waiting:\n    self.count[v] += 1",
     "for i, v in enumerate(self.waiting):\n    self.slots[i] = v",
     "for i, e in enumerate(self.xs):\n    if e > 0:\n        del self.xs[i]\n        break\n"
@@ -127,6 +131,7 @@ PROPERTIES = [
     "len(set(self.xs)) == 2",
     "all(self.xs[i] == self.ys[i] for i in range(len(self.xs)))",
     "any(1 // max(e, 0) >= 0 for e in self.xs)",
+    "any(1 // max(e, 0) >= 0 for e in (self.xs if yes else self.row))",
     "any(a // b for a in self.xs for b in self.ys)",
     "all(a < b for a, b in itertools.pairwise(self.xs))",
     "all(a < b for a, b in itertools.combinations(sorted(self.ids), 2))",
@@ -149,11 +154,13 @@ def check_random_states(agreement):
         agreement.check(random_state(agreement, random))
 
 
+@pytest.mark.drawn
 @pytest.mark.parametrize("body", [*LISTS, *FILTERS, *LOOPS, *SETS_OF_INTS, *RECORDS])
 def test_a_step_is_that_of_cpython(body):
     check_random_states(agreement_for(body))
 
 
+@pytest.mark.drawn
 @pytest.mark.parametrize("result", PROPERTIES)
 def test_a_property_is_that_of_cpython(result):
     check_random_states(agreement_for("pass", result))
@@ -241,6 +248,8 @@ class Link(q.Network, messages=Data, ordered={ordered}, loses=True, repeats=True
         ("self.flag = self.everywhere[100]", "infinitely many"),
         ("self.flag = sorted(self.cell.grown) == self.cell.grown", "has an effect"),
         ("self.xs = [e for e in self.ids]", "positions"),
+        ("self.flag = self.xs in (self.ids if yes else {1})", "mutable object"),
+        ("self.xs = [e for e in self.xs if e][:1]", "cannot be sliced"),
         ("self.xs = range(self.total)", "cannot be stored"),
         ("self.xs = self.xs[::2]", "step"),
         ("self.xs = (self.xs if yes else list(self.ids)) + [1]", "for lists"),

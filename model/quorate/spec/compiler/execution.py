@@ -407,9 +407,9 @@ class Execution:
         """The value for an attribute or a dict. A temporary in it must not be changed any more."""
         if isinstance(value, Reference):
             if value.keys or not value.root.temporary or value.root in self._outside_loop:
-                raise Refusal(_ALIAS)
+                raise self._refusal_of_alias(value)
             if self._moves_of(value.root):
-                raise Refusal(_ALIAS)
+                raise self._refusal_of_alias(value)
             content = self.load(value)
             if isinstance(content, Container) and content.cls is list:
                 content = self.without_gaps(content)
@@ -426,9 +426,14 @@ class Execution:
         if values.is_a(value, list) and target and target.type:
             raise Refusal(
                 "this sequence cannot be stored as it is; store list(...) of a range or a "
-                "constant, or a set if the items come from a sort, a set or a dict"
+                "constant, one comprehension over a list, or a set"
             )
         return immutable(value)
+
+    def _refusal_of_alias(self, reference: Reference) -> Refusal:
+        content = _at(reference.root.value or self.store[reference.root], reference.keys)
+        is_record = any(fields(part) for _, part in branches(content))
+        return Refusal(_RECORD_ALIAS if is_record else _ALIAS)
 
     def is_collecting(self, target: Value) -> bool:
         """Whether the target is a local list that is filled in the unknown order of a loop."""
@@ -478,9 +483,13 @@ _ALIAS = (
     "this would put one mutable object in two places; store a copy, as in set(items) or "
     "{key: set(items) for key, items in table.items()}"
 )
+_RECORD_ALIAS = (
+    "this may put one mutable record in two places; store dataclasses.replace(record), with a copy "
+    "of each collection in it"
+)
 _NO_POSITIONS = (
-    "the positions of these items are not tracked, because they come from a sort, a set, a dict, "
-    "several loops or a filter in a property; use a set, min, max, all or any"
+    "the positions of these items are not tracked; use a set, min, max, all or any, or build the "
+    "list in an action, with one comprehension over another list"
 )
 _STORED = "this collection has been stored elsewhere; use it there, or store a copy of it"
 

@@ -255,6 +255,10 @@ class Expressions(Comprehensions):
             return self.library.is_list(option) or (is_tuple and bool(immutable(option)))
 
         others = [part for _, part in values.options(sequence) if not has_slices(part)]
+        if self.constants.is_extended and any(
+            values.is_a(self.execution.peek(part), list) for part in others
+        ):
+            raise Refusal("this sequence cannot be sliced; write [*items] before the slice")
         if span.step or any(part is not NONE for part in others):
             raise Refusal("slicing needs a list and no step; index the items instead")
         if any(part is NONE for bound in bounds if bound for _, part in values.options(bound)):

@@ -161,6 +161,8 @@ class Library:
                 "these combinations have no fixed order; use them directly in all(...) or "
                 "any(...), or combine the members of a sort"
             )
+        if isinstance(value, values.Choice) and self.may_be_list(value):
+            value = self.sequence(value)  # Merging the lists by position keeps their order.
         refusal = "this is not a collection; write a sort, a set, a dict, a tuple or a range"
         result = self.execution.each(self.resolved(value), _is_iterable, refusal, items)
         if isinstance(result, Container):
@@ -320,8 +322,9 @@ class Library:
         if is_a(collection, Iterator):
             raise Refusal("`in` stops an iterator early; write any(...)")
         item = self.resolved(item)
-        if is_a(collection, dict) or (is_a(collection, *SETS) and not is_a(item, set)):
-            immutable(item)
+        for option in (self.execution.peek(part) for _, part in values.branches(collection)):
+            if is_a(option, dict) or (is_a(option, *SETS) and not is_a(item, set)):
+                immutable(item)
         items = self.collection(collection)
         self.check_spelling(items, item)
         self._check_kinds([case.item for case in items.cases], item)
