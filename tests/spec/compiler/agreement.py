@@ -212,9 +212,7 @@ class ExtendedAgreement(Agreement):
             other.name == action.name + RAISES and self.holds(other.guard, encoded | inputs)
             for other in (compiled.errors.system.actions if compiled.errors else ())
         )
-        if fails and not self.exact:
-            return states
-        assert fails == (len(states) < len(outcomes)), context
+        assert fails == (len(states) < len(outcomes)) or (fails and not self.exact), context
         # Evaluating these parts once, and not for every pick, saves most of the time.
         fixed = [c for c in conjuncts(action.guard) if c.symbols <= (encoded | inputs).keys()]
         if not self.holds(fo.and_(*fixed), encoded | inputs):

@@ -117,6 +117,7 @@ RECORDS = [
     "match self.job:\n    case Job(False, cost) as own:\n        own.done = cost > 0",
     "self.jobs.setdefault(self.x, Job()).done = True",
     "self.flag = self.jobs.pop(self.x).done",
+    "self.flag = any(a == b for a, b in itertools.combinations(self.cells.values(), 2))",
     "q.choose(self.jobs.values()).cost = 2",
     "self.desk.next = replace(self.desk.job)\nself.desk.job.done ^= True",
 ]
@@ -171,6 +172,9 @@ def test_a_property_is_that_of_cpython(result):
     [
         "a, b = self.ids\nself.total = a - b",
         "self.flag = all(a < b for a, b in itertools.combinations(self.ids, 2))",
+        "self.flag = any(a // b for a, b in itertools.combinations(self.xs, 2))",
+        "self.flag = any(2 // e for e in sorted(self.ids, reverse=True))",
+        "for e in sorted(self.ids, reverse=True):\n    if e:\n        break\n    raise ValueError",
     ],
 )
 def test_an_unknown_order_includes_that_of_cpython(body):

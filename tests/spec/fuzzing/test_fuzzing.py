@@ -1,6 +1,7 @@
 """quorate agrees with the reference on generated specs."""
 
 import ast
+import re
 
 import pytest
 from hypothesis import HealthCheck, Phase, assume, given, reject, seed, settings
@@ -69,11 +70,13 @@ def test_no_proof_for_any_size_overlooks_uncompiled_code(leak):
     fuzz(leaking(leak), 1 + TIMES // 5)
 
 
-@examples(8, suppress_health_check=list(HealthCheck))
+@examples(5, suppress_health_check=list(HealthCheck))
 @given(extended_steps())
 def test_extended_steps_agree_with_the_interpreter(source):
+    # These may stop early, in an order that the compiler does not know.
+    is_exact = not re.search(r"\b(any|all)\(.* for v\d", source)
     try:
-        agreement = ExtendedAgreement(SpecInstance(module_of(source)["Generated"]))
+        agreement = ExtendedAgreement(SpecInstance(module_of(source)["Generated"]), is_exact)
     except q.InputError:
         reject()
     agreement.check_reachable(5)

@@ -24,6 +24,7 @@ from quorate.spec.compiler.values import (
     Refusal,
     Value,
 )
+from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Op, Term, and_, not_, or_
 
 
@@ -106,16 +107,22 @@ class Comprehensions(ABC):
         """Yield the combinations that decide `all` or `any`.
 
         It counts as an error if the order within a combination matters, so `no-errors` has to
-        prove that it does not.
+        prove that it does not. A step goes on with either result, because Python raises nothing.
         """
         iteration = self.library.iteration(combinations.items)
         for case in values.arrangements(iteration.cases, combinations.size):
             assert isinstance(case.item, Product)
+            guards = len(self.execution.guards)
             with self.execution.for_each(case):
                 rows = itertools.permutations(map(iteration.element, case.item.items))
                 decides = [_has_any(cases_in(Product(tuple, (Product(tuple, r),)))) for r in rows]
                 self.execution.fail(and_(or_(*decides), not_(and_(*decides))))
-            yield case.only_if(decides[0])
+            self.execution.excuse(guards, TRUE)
+            if self.execution.may_change_state:
+                some_order_counts = self.execution.new_pick(fo.Truth())
+                yield case.only_if(and_(decides[0], or_(some_order_counts, and_(*decides[1:]))))
+            else:
+                yield case.only_if(decides[0])
 
     def _comprehension(
         self,
@@ -151,6 +158,7 @@ class Comprehensions(ABC):
             if len(clauses) == 1 and iteration.span and not stops:
                 span = iteration.span._replace(has_gaps=True) if clauses[0].ifs else iteration.span
             cases: list[Case] = []
+            guards = len(execution.guards)
             for case in iteration.cases:
                 reached = not_(_has_any(cases)) if stops and iteration.ordered else TRUE
                 if execution.simplified(and_(case.condition, reached)) is FALSE:
@@ -162,6 +170,9 @@ class Comprehensions(ABC):
                         decides = cases_for(level, replace(case, variables=()), item, TRUE)
                     reached = logic.never_before(case.variables[0], _has_any(decides))
                 cases += cases_for(level, case, item, reached)
+            has_order = iteration.ordered or iteration.span
+            if stops and not has_order and self.library.constants.is_extended:
+                execution.excuse(guards, _has_any(cases))
             return [case for case in cases if case.condition is not FALSE]
 
         def filtered(level: int) -> list[Case]:

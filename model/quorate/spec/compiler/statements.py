@@ -375,7 +375,10 @@ class Statements(Expressions):
             if iteration.span and node in self.unrolled:
                 loop.search(execution, partial(body, iteration))
             else:
+                guards = len(execution.guards)
                 loop.run(execution, partial(body, iteration))
+                if self.constants.is_extended:
+                    execution.excuse(guards, self._is_set(ends))
                 if any(is_a(option, Iterator) for _, option in values.branches(iterable)):
                     _check_unchanged(iterable, read, execution.log[logged:])
         execution.branch(not_(self._is_set(ends)), partial(self._block, node.orelse))
