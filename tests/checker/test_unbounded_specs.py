@@ -6,7 +6,7 @@ import pytest
 
 import quorate as q
 from quorate.checker.any_size import AnySizeProver
-from quorate.checker.specs.files import Settings, SpecScenario
+from quorate.checker.specs.files import Settings, SpecScenario, claims_of
 from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.walking import keeps_growing
 from quorate.engines.inference.atoms import Cube, Literal, Vocabulary
@@ -25,7 +25,7 @@ from tests.sweeping import more
 
 
 def model_of(spec):
-    return SpecScenario(Settings().instances(spec)[-1]).slice_model
+    return SpecScenario(Settings().instances(spec)[-1]).ungrounded_model
 
 
 @pytest.mark.slow
@@ -188,3 +188,53 @@ def test_a_bug_that_needs_more_nodes_is_refuted(tmp_path):
     checked = quorate("check", file, "--jobs", 1, "--timeout", 2)
     assert checked.returncode == 1
     assert "REFUTED in 4 steps for 4 Node" in checked.stdout
+
+
+FEW_IDS = """\
+import quorate as q
+
+class FewIds(q.Spec):
+    used: set[int] = set()
+
+    @q.action
+    def take(self):
+        self.used.add({taken})
+
+    @q.always
+    def is_small(self, n: int):
+        return n not in self.used or n <= 3
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("taken", "code"), [("3", 0), ("4", 1), ("sum([3, 3, 3])", 3)])
+def test_a_search_does_not_prove_a_property_about_every_int(tmp_path, taken, code):
+    file = tmp_path / "ids.py"
+    file.write_text(FEW_IDS.format(taken=taken))
+    assert quorate("check", file, "--jobs", 1, "--timeout", 4).returncode == code
+
+
+def test_an_ordered_network_needs_no_lemma_about_its_channels():
+    model = model_of(specs.OrderedNetwork)
+    _, engine = AnySizeProver(model, countdown(60)).prove(model.properties["no-errors"])
+    assert engine == "induction"
+
+
+class StopsBeforeZero(q.Spec):
+    is_done: bool = False
+    divisor: dict[bool, int] = {False: 1, True: 0}
+
+    @q.action
+    def finish(self):
+        self.is_done = any(1 // divisor for divisor in self.divisor.values())
+
+    @q.always
+    def never_done(self):
+        return not self.is_done
+
+
+def test_a_proof_states_that_it_needs_no_error_in_any_order():
+    claim, _ = claims_of(Settings().instance(StopsBeforeZero))
+    assert claim.provided.clauses == (
+        "no method raises an error in any order of a set, sort or dict",
+    )

@@ -129,9 +129,7 @@ def test_recheck_repeats_a_search_and_notices_a_changed_spec(run, tmp_path):
 def test_graph_and_simulate_take_ordinary_python(run):
     assert "9 distinct states" in run(QUEUE, "--size", "Node=2", command="graph").stdout
     assert run(PETERSON, command="simulate").returncode == 0
-    assert "only a compiled spec can be exported" in refused(
-        run(QUEUE, "-o", "out", command="export")
-    )
+    assert "this spec cannot be exported" in refused(run(QUEUE, "-o", "out", command="export"))
 
 
 @pytest.mark.parametrize(

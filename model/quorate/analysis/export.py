@@ -34,7 +34,7 @@ def export(
         if to == "tla" and compiled.uncompiled:
             raise next(iter(compiled.uncompiled.values()))
     except NotCompiled as refusal:
-        reason = f"only a compiled spec can be exported, and {refusal.reason}"
+        reason = f"this spec cannot be exported, because {refusal.reason}"
         raise InputError(reason, refusal.place) from None
     if to == "tla":
         return {file: text.encode() for file, text in tla(compiled).items()}

@@ -298,7 +298,7 @@ class Claims:
                 )
         try:
             scenario = query.claim.scenario
-            model, today = _slice_model(scenario, stored) or self._model(scenario)
+            model, today = _ungrounded_model(scenario, stored) or self._model(scenario)
             asked: Any = query.asks(model)
             property_ = (
                 property_data(asked) if isinstance(today, StoredSystem) else claim_data(asked)
@@ -378,14 +378,14 @@ class Claims:
         return self._built[scenario]
 
 
-def _slice_model(
+def _ungrounded_model(
     scenario: Scenario, stored: StoredSystem | StoredFirstOrderSystem
 ) -> tuple[Model, StoredSystem | StoredFirstOrderSystem] | None:
     """Return the first-order model in which a spec that is not grounded was proved."""
     if not (isinstance(scenario, SpecScenario) and isinstance(stored, StoredFirstOrderSystem)):
         return None
     if scenario.not_compiled:
-        for model in (scenario.general_slice_model, scenario.slice_model):
+        for model in (scenario.general_model, scenario.ungrounded_model):
             if model and model.fixed == stored.fixed:
                 return model, model.stored
     return None

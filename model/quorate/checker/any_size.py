@@ -5,7 +5,7 @@ counterexample has a size, so it belongs to the same claim about that size.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import NoReturn
 
@@ -22,7 +22,7 @@ from quorate.evidence.first_order import (
 from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.spec.compiler import CompiledSpec
 from quorate.system import Unknown
-from quorate.system.first_order.solver import Solver, Unsatisfiable
+from quorate.system.first_order.solver import Solver, Undecided, Unsatisfiable
 from quorate.system.first_order.terms import (
     FirstOrderSystem,
     Invariant,
@@ -72,6 +72,7 @@ class AnySizeProver:
     _known: tuple[Invariant, ...] | None = None
     suggested: SuggestedCores = field(default_factory=SuggestedCores, kw_only=True)
     _confirmed: tuple[Invariant, ...] = ()
+    _undecided: tuple[Invariant, ...] = ()
 
     def prove(self, claim: Safety) -> tuple[AnySizeProof, str] | Unknown:
         """A checked proof, and the name of the engine that found its lemmas."""
@@ -128,7 +129,11 @@ class AnySizeProver:
             self._known = self._inductive(_distinct((*self.model.first_order.lemmas, *others)))
         known = _distinct((*self._known, *self._confirmed))
         yield known, INDUCTION, self.remaining_seconds
-        finder = LemmaFinder(self.model.first_order, self.model.properties, self.model.spec)
+        # A proposal that relied on a lemma which z3 cannot decide would fail too.
+        usable = tuple(x for x in self.model.first_order.lemmas if x not in self._undecided)
+        finder = LemmaFinder(
+            replace(self.model.first_order, lemmas=usable), self.model.properties, self.model.spec
+        )
         for lemmas in finder.proposals(claim, self.model.fixed, self.remaining_seconds):
             # z3 may never decide a proposal that fails only in large sizes.
             yield (*lemmas, *known), INFERENCE, self._half_the_time()
@@ -156,6 +161,7 @@ class AnySizeProver:
                     seconds = self.remaining_seconds() / 4
                     answer = solver.check(goal.formulas, seconds, _HOUDINI_ATTEMPTS)
                     failed |= set() if isinstance(answer, Unsatisfiable) else {lemma}
+                    self._undecided += (lemma,) if isinstance(answer, Undecided) else ()
             if failed.isdisjoint(lemmas):
                 return tuple(lemmas)
             lemmas = [lemma for lemma in lemmas if lemma not in failed]

@@ -123,10 +123,10 @@ def decide_batch(
         partial(AnySizeProver, remaining_seconds=clock.remaining, suggested=discharged.cores)
     )
 
-    def prove_in(query: Query, slice_model: AnySizeModel, limit: float) -> Result:
+    def prove_in(query: Query, ungrounded: AnySizeModel, limit: float) -> Result:
         clock.seconds = limit
         hint = Hint(hints, query) if hints else None
-        return _for_any_size(prover_of(slice_model), query, clock, hint, certify=certify)
+        return _for_any_size(prover_of(ungrounded), query, clock, hint, certify=certify)
 
     bounds = sizes = None
     if isinstance(model, AnySizeSpecModel):

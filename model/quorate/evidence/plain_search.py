@@ -75,6 +75,8 @@ class PlainSearch:
         states, edges = self._graph
         if any(edge.action.is_at_edge(edge.arguments) for own in edges for edge in own):
             raise EvidenceError("a step is possible at the edge of the int range that was tried")
+        if self._python.instance.sampled_for(None if name == NO_ERRORS else name):
+            raise EvidenceError("a property is about all ints, and a search tries only some")
         if name == NO_ERRORS:
             is_found = any(
                 spec_replay.has_error_ahead(self._python, s) for s in self._in_time(states)

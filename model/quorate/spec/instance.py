@@ -151,6 +151,8 @@ class Method:
     """A refinement mapping, if this is the generated property that no step changes its result."""
     groups: Mapping[str, FairGroup] = field(default_factory=dict, hash=False)
     """The fair groups that include this action, by name."""
+    is_sampled: bool = False
+    """Whether this property gets only some values of an int, so that no search can prove it."""
 
     @property
     def is_generated(self) -> bool:
@@ -352,7 +354,18 @@ class SpecInstance:
             return _with_listed_values(method, getattr(self.spec, name))
         if self.lists_parameters and mark.role in (Role.ACTION, Role.FAULT):
             return self._listed(_with_listed_values(method, function))
+        if (
+            self.lists_parameters
+            and mark.role in (Role.ALWAYS, Role.LEMMA, Role.EACH_STEP)
+            and _endless(method)
+        ):
+            sampled = tuple((p, with_ints(type_, self._ints.values)) for p, type_ in parameters)
+            return replace(method, parameters=sampled, is_sampled=sampled != parameters)
         return method
+
+    def sampled_for(self, name: str | None) -> Method | None:
+        """Return this property if it `is_sampled`, or any such property if there is no name."""
+        return next((m for m in self.methods if m.is_sampled and name in (None, m.name)), None)
 
     def _may_be_text(self, required: Membership) -> bool:
         """Whether `in` may look for a substring there."""

@@ -125,6 +125,14 @@ class Network(Spec):
         return message
 
 
+def channels_are_in_use(spec: Network) -> bool:
+    """A lemma about an ordered network: no channel is empty or holds the messages of another."""
+    return all(
+        len(channel) > 0 and all((sent.sender, sent.receiver) == ends for sent in channel)
+        for ends, channel in spec.network.items()
+    )
+
+
 def is_message_type(argument: Any) -> bool:
     """Whether the argument of `receive` stands for classes of messages, and not for one message."""
     cls = type(argument)

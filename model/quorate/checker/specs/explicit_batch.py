@@ -125,32 +125,35 @@ class ExplicitBatch:
 
         The search gets all its time first, unless the state seems to grow without end.
         """
-        started, proof, scenario = time.monotonic(), None, query.claim.scenario
+        started = time.monotonic()
+        return _finished(self._decided_ungrounded(query, prove), started)
+
+    def _decided_ungrounded(self, query: Query, prove: _Prover) -> Result:
+        scenario, proof = query.claim.scenario, None
         assert isinstance(scenario, SpecScenario)
 
-        def by_invariants(model: AnySizeSpecModel | None, share: float) -> Result | None:
-            if model is None or method_of(query) not in model.properties:
+        def by_invariants(model: AnySizeSpecModel, share: float) -> Result | None:
+            if method_of(query) not in model.properties:
                 return None
             self.begins()
             return prove(model, share * self.seconds)
 
         if self._seems_endless and self.python.has_run_out:
             if not (result := self._result(query)).is_undecided:
-                return _finished(result, started)
-            proof = by_invariants(scenario.general_slice_model or scenario.slice_model, SHARE)
+                return result
+            proof = by_invariants(scenario.general_model or scenario.ungrounded_model, SHARE)
             if proof and not proof.is_undecided:
-                return _finished(proof, started)
+                return proof
+            if query.claim.is_warning and (spec := scenario.ungrounded_model.whole_spec):
+                return _without_deadlock(query, spec, scenario.ungrounded_model.fixed) or result
             if query.expectation is Expectation.OPEN:  # A warning is not worth the whole search.
-                model = scenario.slice_model if query.claim.is_warning else None
-                if model and model.slice and model.slice.is_whole:
-                    result = _without_deadlock(query, model.slice.spec, model.fixed) or result
-                return _finished(result, started)
-            proof = None if scenario.general_slice_model else proof
+                return result
         result = self._searched_up_to(query, self.seconds, walks=True)
-        if is_open(result) and self.python.has_run_out and (model := scenario.slice_model):
-            proof = proof or by_invariants(model, 1 / 8)
-            result = self._combined(result, proof, model) if proof else result
-        return _finished(result, started)
+        if not (is_open(result) and self.python.has_run_out):
+            return result
+        if proof is None or scenario.general_model:
+            proof = by_invariants(scenario.ungrounded_model, SHARE / 2)
+        return self._combined(result, proof, scenario.ungrounded_model) if proof else result
 
     @cached_property
     def _seems_endless(self) -> bool:
@@ -164,12 +167,12 @@ class ExplicitBatch:
         """Return the proof, or else say why both the search and the proof have failed."""
         if not proof.is_undecided:
             return proof
-        if not (model.slice and model.slice.is_whole):
+        if model.whole_spec is None:
             return searched
         self.begins()
         answer = Unknown(f"{searched.reason}. In addition, {proof.reason}", ENGINE)
         return with_failed_step(
-            replace(searched, answer=answer), model.slice.spec, model.fixed, self.seconds
+            replace(searched, answer=answer), model.whole_spec, model.fixed, self.seconds
         )
 
     def _decided(self, query: Query, symbolic: Callable[[float], Result]) -> Result:

@@ -336,19 +336,18 @@ class SpecScenario:
         return AnySizeSpecModel(system, safety, fixed, spec, slice=self.slice)
 
     @cached_property
-    def slice_model(self) -> AnySizeSpecModel | None:
+    def ungrounded_model(self) -> AnySizeSpecModel:
         """The one system in which all properties of a fixed size are proved if no search ends."""
-        if self.slice is None:
-            return None
-        has_all_errors = not (self.slice.may_fail or self.slice.spec.uncompiled)
+        spec = self.slice.spec if self.slice else compiled(self.instance, self.without)
+        has_all_errors = not (spec.uncompiled or (self.slice and self.slice.may_fail))
         return replace(self, errors=has_all_errors).first_order_model()
 
     @cached_property
-    def general_slice_model(self) -> AnySizeSpecModel | None:
+    def general_model(self) -> AnySizeSpecModel | None:
         """The same with any size for each sort that lists `q.ANY`, which z3 often finds easier."""
         free = {sort.__name__: ANY for sort in self.instance.sorts if ANY in sort.sizes}
         instance = replace(self.instance, sizes={**self.instance.sizes, **free})
-        return replace(self, instance=instance).slice_model if free else None
+        return replace(self, instance=instance).ungrounded_model if free else None
 
     @cached_property
     def _model(self) -> SpecModel:
@@ -435,6 +434,7 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
     any size, only safety is asked. Raises `InputError` for a spec that cannot be checked."""
     scenario, with_errors = SpecScenario(instance), SpecScenario(instance, errors=True)
     uncompiled: Mapping[str, NotCompiled] = {}
+    spec = None
     if scenario.is_for_any_size:
         methods = instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEMMA)
         if (slice_ := scenario.slice) and slice_.may_fail and not instance.spec.__violates__:
@@ -448,8 +448,8 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
             # One search decides all claims.
             with_errors, may_fail = scenario, True
         else:
-            may_fail = scenario._model.compiled.errors is not None
-            uncompiled = scenario._model.compiled.uncompiled
+            spec = scenario._model.compiled
+            may_fail, uncompiled = spec.errors is not None, spec.uncompiled
     # Only the explicit search can find an error in a method that is not compiled.
     no_errors = spec_claim(scenario if uncompiled else with_errors, NO_ERRORS)
     if uncompiled:
@@ -464,6 +464,8 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
         opposite = {True: Expectation.HOLDS, False: Expectation.REFUTED}
         return [replace(known[n], expectation=opposite[known[n].is_sometimes]) for n in violated]
     needed = _NO_STEP_ERRORS_NEEDED if uncompiled else NO_ERRORS_NEEDED
+    if spec and spec.drops_steps_by_order:
+        needed = replace(needed, parts=(f"{needed.what} in any order of a set, sort or dict",))
 
     def condition(method: Method) -> SideCondition | None:
         if method.role is Role.SOMETIMES:

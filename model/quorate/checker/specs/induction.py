@@ -192,6 +192,8 @@ class StepFinder:
             sized = replace(spec.instance, sizes={**spec.instance.sizes, **free})
             spec = replace(spec, instance=sized)
         python, methods = Debugger(spec.instance), {m.name: m for m in spec.instance.methods}
+        listed = replace(spec.instance, lists_parameters=True).methods
+        methods |= {method.name: method for method in listed if method.is_sampled}
         action = methods[goal.action.name.removesuffix(RAISES)]
         assumed = [methods[m.name] for m in goal.assumed]
         before = spec.decode(model.interpretation(spec.system.variables, goal.window))

@@ -13,7 +13,7 @@ from quorate.checker.specs.python_checker import PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError
-from quorate.spec.compiler import NotCompiled
+from quorate.spec.compiler import CompiledSpec, NotCompiled
 from quorate.spec.compiler.blockers import blocker_for
 from quorate.spec.compiler.slicing import Slice
 from quorate.spec.debugger import NO_ERRORS
@@ -63,7 +63,7 @@ def refuted_in_few_rounds(
 
 @dataclass(frozen=True, eq=False)
 class AnySizeSpecModel(AnySizeModel):
-    """If the spec cannot be compiled as a whole, the system is that of its `slice`."""
+    """If the ordinary compilation refuses the spec, the system is that of its `slice`."""
 
     slice: Slice | None = None
 
@@ -81,6 +81,11 @@ class AnySizeSpecModel(AnySizeModel):
         if self.slice and (cause := self.refusals.get(name)):
             raise blocker_for(cause, self.slice)
         return super().property_of(name)
+
+    @property
+    def whole_spec(self) -> CompiledSpec | None:
+        """The compiled spec, unless part of it was left out."""
+        return self.spec if self.slice is None or self.slice.is_whole else None
 
     @property
     def instance(self) -> SpecInstance:

@@ -12,6 +12,7 @@ from quorate.checker.specs.walking import TOO_DEEP, Walker, keeps_growing
 from quorate.engines.spec_search.calls import NETWORK
 from quorate.engines.spec_search.search import ENGINE, Found, Search
 from quorate.errors import EvidenceError, InputError
+from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.history import HISTORY, History
 from quorate.spec.history_summaries import reader_of_history
 from quorate.spec.instance import SpecInstance
@@ -130,8 +131,10 @@ class PythonChecker:
     @property
     def has_run_out(self) -> bool:
         """Whether only a limit of time or memory, or the ints tried, stopped the search."""
-        is_at_edge = self._search and self._search.at_edge and not self._refusal
-        return bool(self._left_for_walks() or is_at_edge)
+        if self._search is None or self._refusal or self._has_failure():
+            return False
+        lacks_ints = self._search.at_edge or self.model.instance.sampled_for(None)
+        return bool(lacks_ints or self._left_for_walks())
 
     def _left_for_walks(self) -> list[str]:
         """Return the undecided names that a finite trace can show."""
@@ -271,6 +274,12 @@ class PythonChecker:
             return Refuted(trace, ENGINE, shortest=is_shortest and not self.model.tried)
         if not search.rules_out(name):
             return Unknown(self._why_open(search), ENGINE)
+        if sampled := self.model.instance.sampled_for(None if name == NO_ERRORS else name):
+            reason = (
+                f"no search can try every int in the parameters of {sampled.name}; loop over a "
+                "collection or a range instead"
+            )
+            return Unknown(reason, ENGINE)
         if edge := search.at_edge:
             return Unknown(why_unbounded(edge), ENGINE)
         if not self.model.is_compiled and (doubt := order_doubt(self.model.instance)):

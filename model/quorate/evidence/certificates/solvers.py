@@ -35,6 +35,13 @@ _CVC5_QUANTIFIER_OPTIONS: Sequence[Mapping[str, str]] = (
 """The same for first-order obligations. The first decides EPR. Unless it skolemizes first, it
 does not finish on quantifiers that are nested in conditions."""
 
+_CVC5_INTEGER_OPTIONS: Sequence[Mapping[str, str]] = (
+    {"enum-inst": "true", "purify-triggers": "true"},
+    *_CVC5_QUANTIFIER_OPTIONS[1:],
+    _CVC5_QUANTIFIER_OPTIONS[0],
+)
+"""The same with quantifiers over the integers. The first also matches terms like `item(i + 1)`."""
+
 
 def solvers() -> tuple[str, ...]:
     """The solvers that are installed."""
@@ -79,8 +86,7 @@ def _ask_z3_once(path: Path, script: str, seconds: float, solver: Any) -> str:
 def _ask_cvc5(path: Path, script: str, seconds: float) -> str:
     ways = _CVC5_QUANTIFIER_OPTIONS if _is_first_order(script) else _CVC5_OPTIONS
     if _is_first_order(script) and " Int)) " in script:
-        # A quantifier over the integers has no finite model to find.
-        ways = (*ways[1:], ways[0])
+        ways = _CVC5_INTEGER_OPTIONS
     if "(* " not in script and not _is_first_order(script):
         # Spares cvc5 the theories that the language does not have, which cost a sixth of its time.
         script = script.replace("(set-logic ALL)", "(set-logic QF_UFBVLIA)", 1)

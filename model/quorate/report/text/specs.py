@@ -280,14 +280,21 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
             f"`{test}` ({place.relative()}) may hide traces in which {length.attribute} "
             "grows longer. If the real system has no such limit, remove the guard and q.Length."
         )
-    if any(bound in scenario.capacity for result in results for bound in _bounds(result)):
+    shown = [result for sizes in properties(results) for result in _without_covered(sizes)]
+    if any(bound in scenario.capacity for result in shown for bound in _bounds(result)):
         yield (
             "The default network capacity may hide a trace, and larger capacities were searched "
             "only briefly. To choose the bound yourself, add capacity=N to the class."
         )
     if any(result.is_promised and isinstance(result.answer, ProofFound) for result in results):
         yield from _ranges(scenario.instance)
-    if scenario.not_compiled and not scenario.instance.spec.__violates__:
+    is_broken = scenario.instance.spec.__violates__
+    if is_broken and scenario.sizes and not all(result.as_expected for result in results):
+        yield (
+            "A variant with violates= is checked at its first size only. If its bug needs more "
+            "members, use --size, or remove violates= to search the other sizes."
+        )
+    if scenario.not_compiled and not is_broken:
         has_any_size = any(scenario_of(result).is_for_any_size for result in results)
         is_undecided = any(result.is_promised and result.is_undecided for result in results)
         if not has_any_size and (scenario.sizes or is_undecided) and not _is_own_slice(scenario):
@@ -413,6 +420,8 @@ def _warnings(results: Sequence[Result]) -> Iterator[Finding]:
                 f"the search for a deadlock was cut short{_sizes([result])}. Add a @q.end method "
                 "to search all states."
             )
+            if scenario_of(result).not_compiled:
+                text += " If the state can grow without end, add a @q.constraint too."
             yield _finding(Mark.WARNING, text, [result])
     yield from (_finding(Mark.WARNING, _unseen(r), [r]) for r in _unseen_results(results))
     texts = [*_without_start(results), *_ends_with_parameters(results)]

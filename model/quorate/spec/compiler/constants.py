@@ -53,7 +53,7 @@ class Constants:
         self, instance: SpecInstance, strings: Sequence[str] = (), *, is_extended: bool = False
     ) -> None:
         self.instance, self.is_extended = instance, is_extended
-        self.names_members = False
+        self.names_members = self.drops_steps_by_order = False
         self.written = {a.name: a.start for a in instance.attributes if a.is_constant}
         declared = [attribute.type for attribute in instance.attributes]
         declared += [type_ for method in instance.methods for _, type_ in method.parameters]
@@ -109,7 +109,9 @@ class Constants:
                 name = type(value).__name__
                 raise Refusal(f"a {name} is not compiled; use q.each, or a dict with get")
             if isinstance(value, deque) and value.maxlen is not None:
-                raise Refusal("maxlen is not compiled; bound the deque with q.Length")
+                raise Refusal(
+                    "maxlen is not compiled; call popleft() yourself when the deque is full"
+                )
 
     def start(self, attribute: Attribute) -> Value:
         return self._typed(attribute.start, self.finite(attribute.type))

@@ -211,12 +211,6 @@ class Execution:
             self.errors += [error] if error is not FALSE else []
             self._guard(not_(condition))
 
-    def excuse(self, first_guard: int, condition: Term) -> None:
-        """Allow the step in spite of the latest errors, which Python's order of some items may
-        avoid if the condition holds. They are still reported."""
-        if self.may_change_state:
-            self.guards[first_guard:] = [or_(g, condition) for g in self.guards[first_guard:]]
-
     def _guard(self, condition: Term) -> None:
         self.guards.append(fo.implies(self.path, condition))
         self.facts = self.facts.union(logic.consequences(condition))

@@ -145,7 +145,10 @@ class UnorderedLoop:
             happens = logic.exists(write.variables, write.condition)
             if not logic.is_valid(fo.implies(happens, leaves)):
                 if write.root not in self.assigned:
-                    raise DependsOnOrder(self.node, write.root.name, _WHOLE_LISTS)
+                    raise Refusal(
+                        f"a loop of unbounded length cannot change {write.root.name} in this way; "
+                        f"{_WHOLE_LISTS}"
+                    )
                 execution.write(Write(write.root, (), Change.ASSIGN, FromAnyIteration(self.node)))
         goes_on = fo.and_(logic.never_before(counter, leaves), fo.not_(leaves))
         replace(self, cases=[case.only_if(goes_on)])._accesses(execution, body)

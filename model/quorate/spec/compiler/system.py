@@ -5,7 +5,7 @@ import functools
 import inspect
 import textwrap
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, TypeAlias, TypeVar
 
@@ -32,7 +32,7 @@ from quorate.spec.instance import (
 )
 from quorate.spec.interpreter import Arguments, Interpreter, SpecState
 from quorate.spec.language import Role
-from quorate.spec.network import is_ordered
+from quorate.spec.network import channels_are_in_use, is_ordered
 from quorate.spec.processes import LOCALS, PC
 from quorate.spec.reading import required_in
 from quorate.spec.types import EnumType, RecordType, SortType, TupleType, Type
@@ -141,6 +141,11 @@ class CompiledSpec:
     def uncompiled(self) -> Mapping[str, NotCompiled]:
         """The reason why each method was left out, by the method's name."""
         return self._compiler.uncompiled
+
+    @property
+    def drops_steps_by_order(self) -> bool:
+        """Whether a step may be missing because it would raise an error in another order."""
+        return self._compiler.constants.drops_steps_by_order
 
     def parameter_symbols(self, action: str, parameters: Sequence[str]) -> list[Symbol]:
         """Return the symbols that encode these parameters of an action."""
@@ -590,6 +595,12 @@ class Compiler:
             ),
             *(properties.get(method.name) for method in instance.with_role(Role.LEMMA)),
         ]
+        if is_ordered(instance.spec) and "network" in self.layouts:
+            with suppress(InputError):
+                channels = Method("channels", Role.LEMMA, None, (), channels_are_in_use)
+                lemmas.append(
+                    Invariant("the network's channels", self._for_parameters(channels)[0])
+                )
         sorts = (values.domain_of(SortType(sort)) for sort in instance.sorts)
         spellings = _symbols(self.layouts)
         # No quantifier can hide a choice that init makes for each member, so it stays a constant.
