@@ -6,7 +6,7 @@ from quorate.analysis.inputs import read_one
 from quorate.analysis.loading import AnyPath
 from quorate.checker.family import Loaded
 from quorate.errors import InputError
-from quorate.report.text.availability import Availability, Estimator
+from quorate.report.text.availability import Availability, Estimator, VariationEstimator
 
 
 def availability(
@@ -19,7 +19,9 @@ def availability(
     return estimated(read_one([path, *others], supplement))
 
 
-def estimated(loaded: Loaded[Any]) -> Availability:
+def estimated(loaded: Loaded[Any], *, with_variations: bool = True) -> Availability:
+    if not with_variations and isinstance(loaded.family, VariationEstimator):
+        return loaded.family.availability_without_variations(loaded).with_doubts()
     if not isinstance(loaded.family, Estimator):
         reason = (
             f"availability estimates are not supported for {loaded.family.name}; use quorate check"

@@ -158,7 +158,7 @@ class Revision:
             return Availability(self.loaded, "", reason=reason)
         try:
             with self.progress.doing("estimating the downtime"):
-                return estimated(self.loaded)
+                return estimated(self.loaded, with_variations=False)
         except QuorateError as error:
             return Availability(self.loaded, "", reason=str(error))
 

@@ -437,11 +437,17 @@ class Windows(Family[Imported]):
         return states_of(explanation)
 
     def availability(self, loaded: Loaded[Any]) -> "Availability":
+        return self._availability(loaded, with_variations=True)
+
+    def availability_without_variations(self, loaded: Loaded[Any]) -> "Availability":
+        return self._availability(loaded, with_variations=False)
+
+    def _availability(self, loaded: Loaded[Any], *, with_variations: bool) -> "Availability":
         from quorate.families.kit.availability import rates_in_words
         from quorate.families.windows.availability.figures import Figures
         from quorate.report.text.availability import Availability
 
-        figures, cluster = Figures(loaded.config, loaded), loaded.config.cluster
+        figures, cluster = Figures(loaded.config, loaded, with_variations), loaded.config.cluster
         nodes = number_of(len(cluster.nodes), "node")
         mode = cluster.rule.title if loaded.config.is_witness_known else _UNKNOWN_MODE
         heading = f"{cluster.name}: {nodes}, {mode}; {votes_in_short(cluster)}"

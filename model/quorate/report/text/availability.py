@@ -169,3 +169,10 @@ class Estimator(Protocol):
     """A family that has figures for `quorate availability`."""
 
     def availability(self, loaded: Loaded[Any]) -> Availability: ...
+
+
+@runtime_checkable
+class VariationEstimator(Protocol):
+    """An `Estimator` that also rates variations of the cluster, which takes most of its time."""
+
+    def availability_without_variations(self, loaded: Loaded[Any]) -> Availability: ...

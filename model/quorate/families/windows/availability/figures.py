@@ -258,6 +258,7 @@ class Figures:
 
     imported: Imported
     loaded: Loaded[Imported] | None = None
+    with_variations: bool = True
 
     @cached_property
     def why_unknown(self) -> str | None:
@@ -286,6 +287,8 @@ class Figures:
 
     @cached_property
     def changed(self) -> Sequence[tuple[Variation, Shares]]:
+        if not self.with_variations:
+            return []
         return list(varied(self.imported.cluster, self.imported.exposure))
 
     @cached_property
