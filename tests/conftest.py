@@ -26,6 +26,7 @@ from quorate.checker.results import Result
 from quorate.evidence.certificates.solvers import recheck
 from quorate.evidence.obligation import SAT, UNSAT, Discharged
 from tests.golden_files import Golden, golden_path
+from tests.known_results import KnownResults
 from tests.sweeping import TIMES, swept
 
 # Only the sweep draws new examples. No test fails because the machine is busy.
@@ -202,13 +203,9 @@ def without_fixes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.analysis.fixes.first_fix", lambda *_: None)
 
 
-Results = dict[tuple[Query, float, bool, bool], Result]
-"""Results by query, time limit, and whether they have certificates and may borrow evidence."""
-
-
 @pytest.fixture(scope="session")
-def _solved() -> tuple[Results, Discharged]:
-    return {}, Discharged()
+def _solved() -> tuple[KnownResults, Discharged]:
+    return KnownResults(), Discharged()
 
 
 def _in_this_process(
@@ -236,7 +233,7 @@ def _rechecked(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture(scope="module")
-def asked_once(_solved: tuple[Results, Discharged], _rechecked: Path) -> Iterator[None]:
+def asked_once(_solved: tuple[KnownResults, Discharged], _rechecked: Path) -> Iterator[None]:
     """Answers queries and tries faults in this process, for tests that look only at results. A
     repeated query gets its earlier result, and no solver is asked twice about the same obligation.
     Tests of processes, of time limits and of patched models must not use it."""
@@ -248,13 +245,11 @@ def asked_once(_solved: tuple[Results, Discharged], _rechecked: Path) -> Iterato
         work: Work,
         _watch: Callable[[Sequence[Query]], object],
     ) -> Iterator[Result]:
-        def key(query: Query) -> tuple[Query, float, bool, bool]:
-            unborrowed = (query, work.seconds, work.certify, False)
-            if query.kind not in executor.borrowing or unborrowed in known:
-                return unborrowed
-            return (query, work.seconds, work.certify, True)
+        def recalled(query: Query) -> Result | None:
+            return known.get(query, work, may_borrow=query.kind in executor.borrowing)
 
-        new = [place for place in work.asked if key(work.queries[place]) not in known]
+        found = {place: recalled(work.queries[place]) for place in work.asked}
+        new = [place for place, result in found.items() if result is None]
         for batch in replace(work, asked=new).batches(1):
             for result in decide_batch(
                 [work.queries[place] for place in batch.places],
@@ -264,9 +259,9 @@ def asked_once(_solved: tuple[Results, Discharged], _rechecked: Path) -> Iterato
                 earlier=earlier,
                 borrowing=executor.borrowing,
             ):
-                known[key(result.query)] = result
-        for query in (work.queries[place] for place in work.asked):
-            yield replace(known[key(query)], query=query)
+                known.add(result, work, may_borrow=result.query.kind in executor.borrowing)
+        for place, result in found.items():
+            yield result or recalled(work.queries[place])
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(LocalProcesses, "results", results)
