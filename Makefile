@@ -53,7 +53,6 @@ help:
 	@echo 'make oracles   compare the models with the real programs that are installed'
 	@echo 'make takeovers compare the estimated waits with real takeovers; TAKEOVERS=--help'
 	@echo 'make test-spawn  the tests marked spawn, with processes started as on Windows'
-	@echo 'make diagrams  the same as make verify'
 	@echo 'make docs      build the manual and the API reference; open build/site/index.html'
 	@echo 'make wheel     build the packages, and try the wheel in a fresh environment'
 	@echo 'make lowest    try quorate with the lowest versions that pyproject.toml allows'
@@ -137,7 +136,7 @@ takeovers: $(READY)
 
 # Windows and macOS start processes differently, which can be tried on any system.
 test-spawn: $(READY)
-	QUORATE_START_METHOD=spawn $(PYTEST) -m spawn tests/checker tests/cli
+	QUORATE_START_METHOD=spawn $(PYTEST) -m spawn $$(grep -rl --include='test_*.py' mark.spawn tests)
 
 # Tries the wheel in another folder and without PYTHONPATH, so that it cannot import the checkout.
 wheel: $(READY)
