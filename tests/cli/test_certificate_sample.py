@@ -1,4 +1,4 @@
-"""The sample that CI rechecks has every claim name once, and is rechecked like any folder."""
+"""The sample that CI rechecks leaves out repeated claims, and is rechecked like any folder."""
 
 import json
 
