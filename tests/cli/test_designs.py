@@ -12,6 +12,7 @@ from quorate.report.text.table import fitted_columns
 from tests.cli.running import quorate
 from tests.cli.test_repositories import EXAMPLES
 from tests.report.html.test_page_in_a_browser import browser
+from tests.sweeping import more
 
 __all__ = ["browser"]
 
@@ -174,7 +175,7 @@ def test_the_page_fits_a_phone_and_one_sheet(browser, files, tmp_path):
 
 
 @pytest.mark.external
-@pytest.mark.parametrize("times", [1, 2])
+@pytest.mark.parametrize("times", [*more([1]), 2])
 def test_the_maps_show_the_copies_on_one_sheet(browser, tmp_path, times):
     api.compare_designs(*SQL_DESIGNS * times, output=tmp_path / "decision.html")
     page = browser.new_page()

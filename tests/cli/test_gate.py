@@ -177,9 +177,8 @@ HARMLESS = {
 
 
 @pytest.mark.parametrize(
-    ("base", "changes", "file", "text"), one_in(3, [*WORSE.values()]), ids=WORSE
+    ("base", "changes", "file", "text"), one_in(10, [*WORSE.values()]), ids=WORSE
 )
-@pytest.mark.sampled
 def test_a_worsening_change_fails_at_its_line(base, changes, file, text):
     pull_request(base, changes)
     [line] = (n for n, own in enumerate(Path(file).read_text().split("\n"), 1) if text in own)

@@ -13,6 +13,7 @@ from quorate.checker.results import Mark
 from tests.cli.running import quorate
 from tests.cli.test_designs import DEMO
 from tests.cli.test_repositories import EXAMPLES
+from tests.sweeping import more
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -51,6 +52,7 @@ def cluster(tmp_path):
         ('data_loss = "no"', 2),
     ],
 )
+@pytest.mark.usefixtures("without_fixes")
 def test_objectives_decide_the_exit_code(cluster, objectives, exit_code):
     assert quorate("check", cluster(objectives)).returncode == exit_code
 
@@ -95,6 +97,7 @@ def test_audit_and_review_agree_with_check(cluster, tmp_path_factory, objective,
     assert "Missing from this page" not in page
 
 
+@pytest.mark.usefixtures("without_fixes")
 def test_only_an_accepted_outage_is_excused(cluster):
     two = THREE.replace(', "C"', "") + "quorum.dynamic = false\nsurvives.isolation = 0\n"
     entry = '\n[[accept]]\nproperty = "survives-crash(1)"\nreason = "test"\nfault = "crash {}"'
@@ -152,7 +155,7 @@ def test_the_drives_of_a_guest_decide_its_loss(tmp_path, old, new, loss):
     assert Estimate(read_one([folder])).data.loss.value == loss
 
 
-@pytest.mark.parametrize("name", ["Orders", "Renamed"])
+@pytest.mark.parametrize("name", [*more(["Orders"]), "Renamed"])
 def test_compare_fails_if_a_data_answer_gets_worse(tmp_path, name):
     text = (DEMO / "async.toml").read_text().replace("data_loss = false", "")
     (old := tmp_path / "old.toml").write_text(text.replace('"asynchronous"', '"synchronous"'))

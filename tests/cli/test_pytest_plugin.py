@@ -159,6 +159,7 @@ def test_a_spec_on_the_command_line_may_have_any_file_name(pytester, name):
 
 @pytest.mark.parametrize("arguments", [["lab"], ["lab/build.ps1"], ["-o", "quorate_files=*.ps1"]])
 @pytest.mark.sampled
+@pytest.mark.usefixtures("without_fixes")
 def test_a_build_script_is_collected(pytester, arguments):
     script = "New-Cluster -Name Lab -Node A, B\nSet-ClusterQuorum -NodeMajority\n"
     (pytester.mkdir("lab") / "build.ps1").write_text(script, encoding="utf-8")

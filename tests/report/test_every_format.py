@@ -33,11 +33,19 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 pytest_plugins = ("pytester",)
 
-QUICK_SPECS = ("two-phase", "outbox")
+REPRESENTATIVES = (
+    "availability-group",
+    "corosync-qdevice",
+    "etcd-kubernetes",
+    "pacemaker-drbd",
+    "patroni-synchronous",
+    "proxmox-one-replica",
+    "sentinel-three-hosts",
+    "two-phase",
+)
 EXAMPLES = [
-    *cluster_examples(),
-    *QUICK_SPECS,
-    *more(n for n in spec_examples() if n not in QUICK_SPECS),
+    *REPRESENTATIVES,
+    *more(name for name in (*cluster_examples(), *spec_examples()) if name not in REPRESENTATIVES),
 ]
 
 
@@ -70,7 +78,6 @@ class SummaryOnly(ReviewBuilder):
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
-@pytest.mark.sampled
 def test_every_format_agrees_with_the_terminal(name, pytester):
     path = example(name)
     terminal = quorate("check", path)

@@ -92,7 +92,7 @@ SAMPLES = [
 
 
 @pytest.mark.slow
-@examples(300)
+@examples(60)
 @given(st.sampled_from(SAMPLES), st.randoms(use_true_random=False))
 def test_a_damaged_file_is_refused_or_gives_a_cluster_that_can_be_stored(files, draw):
     name = draw.choice(sorted(files))

@@ -121,8 +121,9 @@ def test_a_counterexample_names_its_cause(loaded, name, words):
 
 
 @pytest.mark.slow
-def test_the_proofs_and_their_mutants():
-    names = COUNTING.config.partial_properties
+@pytest.mark.parametrize("faults", [("freeze", "kill"), pytest.param("", id="all", marks=swept)])
+def test_the_proofs_and_their_mutants(faults):
+    names = tuple(name for name in COUNTING.config.partial_properties if name.endswith(faults))
     selection = Selection(Sentinel(), COUNTING.config, names, mutants=True)
     results = solve(selection, Limits(processes=1))
     assert {r.title: r.verdict for r in results if r.is_claim and r.verdict != "proved"} == {

@@ -13,10 +13,10 @@ from quorate.errors import InputError
 from tests.families.windows.ordinary_designs import design
 from tests.sweeping import more
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 DESIGNS = Path(__file__).parents[2] / "testdata" / "designs"
-QUICK_SEEDS = (4, 6, 36)
+QUICK_SEEDS = (4, 36)
 
 
 def checked(path):
@@ -86,7 +86,7 @@ def test_warnings_with_one_cause_are_one_finding_in_a_pass(tmp_path):
     assert report.mark is Mark.PASS
 
 
-@pytest.mark.parametrize(("seconds", "changes"), [(60, 1), (15, 2)])
+@pytest.mark.parametrize(("seconds", "changes"), [*more([(60, 1)]), (15, 2)])
 def test_a_failure_does_not_hide_the_fix_for_an_objective(tmp_path, seconds, changes):
     path = written(tmp_path, f"objectives.takeover = {seconds}", server='possible_owners = ["A"]')
     cluster = checked(path)
