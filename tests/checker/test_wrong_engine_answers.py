@@ -337,6 +337,7 @@ def test_a_claim_about_steps_that_are_not_there_is_not_proved(formulas, reason):
     assert reason in verdict.reason
 
 
+@pytest.mark.slow
 def test_a_ranking_that_does_not_shrink_proves_nothing():
     """A group with one resource, which comes back in several steps."""
     group = Group("G", (Resource("R"),))

@@ -39,6 +39,7 @@ def _in_folder_with_cluster(tmp_path, monkeypatch):
     Path("pair.toml").write_text(PAIR)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "start"), [("a.svg", b"<?xml"), ("new/a.PNG", b"\x89PNG"), ("a.dot", b"graph")]
 )
@@ -76,6 +77,7 @@ def test_a_long_trace_keeps_a_panel_for_a_fault_that_lasts():
     assert "9. The witness fails" in Path("a.dot").read_text("utf-8")
 
 
+@pytest.mark.slow
 def test_a_finding_names_its_diagram_and_show_draws_its_trace():
     quorate("init", "corosync-split-brain", "-o", "corosync.conf")
     options = ("--property", "no-split-brain", "-o", "out", "--diagram", "a.svg")

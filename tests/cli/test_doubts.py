@@ -32,6 +32,7 @@ def test_a_pass_without_doubts_has_no_condition(folder):
     assert "only if" not in run.stdout.splitlines()[-1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["sites.with.toml", ".with.toml", "../lab.with.toml"])
 def test_a_folder_is_checked_with_its_settings_file(folder, name):
     (folder / name).write_text("[survives]\ncrash = 2\n")

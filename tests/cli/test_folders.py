@@ -51,6 +51,7 @@ def without_search(monkeypatch):
     monkeypatch.setattr("quorate.analysis.advise.find_advice", lambda loaded, *_, **__: loaded)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shape", SHAPES)
 @pytest.mark.parametrize("command", READERS)
 def test_a_command_reads_the_cluster_that_check_reads(tmp_path, command, shape):

@@ -208,6 +208,7 @@ def test_a_change_may_add_or_repair_the_file(text):
     assert len(warnings_of(report)) == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "files",
     [

@@ -1,10 +1,13 @@
 """`-` names the standard input wherever a command takes a cluster."""
 
+import pytest
+
 from tests.cli.running import quorate
 
 CLUSTER = 'version = "2008"\nnodes = ["A", "B"]\n[quorum]\nmode = "node-majority"\n'
 
 
+@pytest.mark.slow
 def test_check_refutes_a_piped_pair_without_a_witness():
     run = quorate("check", "-", "--claim", "survives-crash(1)", "--jobs", 1, stdin=CLUSTER)
     assert run.stdout.startswith("standard input: 2 nodes")

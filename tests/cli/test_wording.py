@@ -31,6 +31,7 @@ def printed(*arguments, exit_code=0):
     return run.stdout.replace("\\", "/")
 
 
+@pytest.mark.slow
 @each_family
 @pytest.mark.sampled
 def test_check(family, golden):

@@ -17,6 +17,7 @@ def nothing_installed(monkeypatch):
     monkeypatch.setattr(drawer, "installed", lambda: None)
 
 
+@pytest.mark.slow
 def test_it_draws_what_is_drawn_without_it():
     with opened(wanted=True) as render:
         assert multiprocessing.active_children()

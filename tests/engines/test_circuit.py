@@ -46,6 +46,7 @@ def formula(rng, depth):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(40))
 def test_random_terms_have_the_values_that_z3_computes(seed):
     rng, circuit = random.Random(seed), Circuit(System("terms", VARIABLES, (), ()))

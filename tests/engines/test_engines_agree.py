@@ -3,6 +3,7 @@
 from itertools import count
 from unittest.mock import patch
 
+import pytest
 import z3
 from hypothesis import given
 from hypothesis import strategies as st
@@ -39,6 +40,7 @@ def fuel(states: int):
 small = models(clusters(sizes=(1, 2, 2, 3)))
 
 
+@pytest.mark.slow
 @examples(5)
 @given(small, st.sampled_from(CLAIMS))
 def test_the_searches_find_the_same_shortest_length_and_no_proof_is_refuted(model, make_property):
@@ -58,6 +60,7 @@ def test_the_searches_find_the_same_shortest_length_and_no_proof_is_refuted(mode
         assert not isinstance(explored, Refuted)
 
 
+@pytest.mark.slow
 @examples(4)
 @given(small, st.sampled_from(CLAIMS))
 def test_a_search_of_a_large_system_finds_the_same_shortest_length(model, make_property):
@@ -73,6 +76,7 @@ def test_a_search_of_a_large_system_finds_the_same_shortest_length(model, make_p
         replay(system, large.trace, z3.Not(claim.formula))
 
 
+@pytest.mark.slow
 @examples(4)
 @given(small)
 def test_what_is_proved_inductive_is_true_of_every_state_that_explicit_search_sees(model):
@@ -83,6 +87,7 @@ def test_what_is_proved_inductive_is_true_of_every_state_that_explicit_search_se
     assert not isinstance(system_search.search(system, together, 4, fuel(STATES)), Refuted)
 
 
+@pytest.mark.slow
 @examples(3)
 @given(small, st.sampled_from(CLAIMS))
 def test_knowing_the_lemmas_never_changes_what_a_bounded_search_finds(model, make_property):

@@ -190,6 +190,7 @@ def certified(asked: StoredSystem, claim: Always, proof: Proved) -> None:
             assert recheck(path, Z3, 60) == one.expected
 
 
+@pytest.mark.slow
 @usual
 @given(claims())
 def test_a_query_about_steps_is_the_same_to_all(asked: tuple[System, Always]) -> None:

@@ -128,6 +128,7 @@ def test_an_earlier_proof_does_not_make_up_for_a_missing_lemma(kept):
         checker.check(claim, [claim, system.lemmas[kept]], lambda: 60)
 
 
+@pytest.mark.slow
 def test_hints_of_an_earlier_proof_fit_lemmas_in_another_order():
     system, claim = election()
     checker = AnySizeChecker(system)

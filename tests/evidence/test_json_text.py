@@ -16,6 +16,7 @@ DATA = st.recursive(
 )
 
 
+@pytest.mark.slow
 @settings(deadline=None)
 @given(DATA)
 def test_data_is_written_as_the_library_writes_it(data: object) -> None:

@@ -20,6 +20,7 @@ def test_a_second_checker_only_confirms_the_cores_of_the_first(monkeypatch):
     assert check(*election(), suggested) == proof
 
 
+@pytest.mark.slow
 def test_a_wrong_suggestion_proves_nothing(monkeypatch):
     monkeypatch.setattr(SuggestedCores, "of", lambda *_: [Core((), ())])
     with pytest.raises(EvidenceError, match="fails with"):

@@ -82,6 +82,7 @@ def _refuted(claim: str, path: Path, supplement: Path | None = None) -> Countere
     return told
 
 
+@pytest.mark.slow
 def test_a_ban_is_marked_on_its_node(tmp_path: Path) -> None:
     (path := tmp_path / "lab.crm").write_text(
         "node 1: a\nnode 2: b\nproperty stonith-enabled=false no-quorum-policy=ignore\n"

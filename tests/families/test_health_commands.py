@@ -52,6 +52,7 @@ def test_healthy_outputs_pass_quietly(tmp_path, family):
     assert not {"output-not-read", "log-not-read"} & {note.id for note in loaded.notes}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sample", SAMPLES, ids=lambda sample: sample.command)
 def test_any_other_output_is_named(tmp_path, sample):
     sick = [bad.join(sample.text.rsplit(good, 1)) for good, bad in sample.faults.items()]

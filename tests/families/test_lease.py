@@ -22,6 +22,7 @@ def verified(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
+@pytest.mark.slow
 def test_it_gets_verdicts(verified: Path) -> None:
     said = (verified / "said.txt").read_text(encoding="utf-8")
     table = said.split("\n\n")[1].splitlines()

@@ -46,6 +46,7 @@ def test_every_note_of_a_family_declares_its_effect(family):
     assert used - {*families()[family].note_types, *COMMON_NOTES} == set()
 
 
+@pytest.mark.slow
 def test_the_tables_have_exactly_the_ids_in_use():
     assert {id for _, table in tables() for id in table} == {*ids_below(SOURCE)}
 
@@ -84,6 +85,7 @@ def test_every_note_that_limits_a_proof_has_a_case():
         assert {id for cases in groups.values() for id in cases} == limiting, package
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("package", "id", "expected"),
     [

@@ -49,6 +49,7 @@ def test_a_property_is_doubted_as_properties_that_exist(name):
         assert isinstance(declared.doubted_as, Independent) or {*declared.doubted_as} <= known
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("package", "note_id", "expected"),
     [

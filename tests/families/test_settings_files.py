@@ -42,6 +42,7 @@ def unproved(loaded):
     return {title: reason for title, reason in reasons.items() if reason}
 
 
+@pytest.mark.slow
 @every_family
 @pytest.mark.parametrize(
     ("settings", "message"),
@@ -74,6 +75,7 @@ IN_ORDER = 'survives.in_order = [{ faults = ["crash"], availability = 99.9 }]'
 ACCEPT = 'accept = [{ property = "survives-crash(1)", reason = "a test", availability = 99 }]'
 
 
+@pytest.mark.slow
 @every_family
 @pytest.mark.parametrize(
     ("settings", "note", "title", "reason"),
@@ -146,6 +148,7 @@ def test_the_loss_of_a_witness_that_does_not_exist_is_not_survived(load, fault):
     assert [*unproved(loaded)] == [f"survives-{fault}-then-crash"]
 
 
+@pytest.mark.slow
 @every_family
 def test_every_property_that_can_be_selected_can_be_required(load, family):
     plain = load(family, PLAIN)

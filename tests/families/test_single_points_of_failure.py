@@ -128,6 +128,7 @@ SEEDS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "seed"), [*SEEDS.items(), *more(product(SEEDS, range(12, 11 + TIMES)))]
 )
@@ -149,6 +150,7 @@ def test_check_reports_each_single_point_of_failure(tmp_path, monkeypatch, kind,
     assert [point for point in points if not is_reported(*point)] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("owners", "stops"), [("ab", True), ("ac", False)])
 def test_a_link_stops_a_guest_that_is_confined_to_the_smaller_site(owners, stops):
     cluster = clusters.cluster([1] * 5)

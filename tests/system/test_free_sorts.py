@@ -117,6 +117,7 @@ def test_a_split_sum_has_the_same_value():
         assert evaluate(split(member, summand), world, sizes) == whole
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", Rule)
 def test_a_law_holds_for_all_small_summands(rule):
     summand, member = Symbol("summand", (NODE,), SMALL), fo.fresh(NODE)

@@ -182,6 +182,7 @@ a|b \\ \\x " "a" ; ( é 名 x' true'
 HOSTILE = [*OPERATORS.values(), *WORDS.split(), " ", "a b", " a", "a\nb", "\x01"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", HOSTILE)
 def test_any_name_is_one_that_solvers_read_as_a_name(name):
     """A constant or function with this name can have any value, even if a theory uses the name."""

@@ -46,6 +46,7 @@ def test_a_trace_is_read_back_from_its_json(trace):
     ]
 
 
+@pytest.mark.slow
 @given(traces())
 def test_a_trace_is_read_back_from_its_line(trace):
     line = to_line(trace.to_json())
@@ -150,6 +151,7 @@ json_values = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(
     st.fixed_dictionaries(
         {},

@@ -247,6 +247,7 @@ def test_what_if_gives_the_quorate_rings(tmp_path, options, steps, outcomes):
     assert answer.outcomes[0].picture()
 
 
+@pytest.mark.slow
 def test_every_sequence_of_steps_that_is_accepted_has_an_outcome():
     rng, followed = random.Random(2), 0
     texts = [f"{kind} {node}" for kind in ("crash", "start", "isolate", "force") for node in "abcd"]

@@ -33,6 +33,7 @@ def checked(folder, text, *claims):
     return quorate.check(folder / "corosync.conf", claims=claims)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("source", SOUND)
 def test_a_sound_setup_passes_quietly(tmp_path, source):
     result = checked(tmp_path, SOUND[source])
@@ -41,6 +42,7 @@ def test_a_sound_setup_passes_quietly(tmp_path, source):
     assert len(report.conditions) + len(report.marked(Mark.WARNING)) <= 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "option"), [(2, "two_node"), (8, "last_man_standing"), (8, "auto_tie_breaker")]
 )

@@ -43,6 +43,7 @@ WITH_SECRETS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "reason"),
     [

@@ -68,6 +68,7 @@ def test_a_working_cluster_leaves_nothing_open(load, files):
     assert (loaded.notes, conditions(loaded), loaded.config.is_synchronous) == ((), "", True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [

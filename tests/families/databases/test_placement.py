@@ -150,6 +150,7 @@ def test_a_takeover_needs_separate_machines(kind):
     assert result(apart, "settles").is_proved
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("limit", "holds"),
     [(Limit(FIVE), False), (Limit(FIVE, 3, "zone"), False), (Limit(FIVE, 2, "zone"), True)],
@@ -174,6 +175,7 @@ def test_a_known_placement_counts_even_if_it_breaks_the_rules(name):
     assert result(cluster(Etcd, hosts, scheduling=scheduling), name).counterexample
 
 
+@pytest.mark.slow
 def test_an_unplaced_pod_can_join_a_pinned_one_but_not_an_outside_host():
     for machine, holds in (("w", False), (None, True)):
         hosts = (Host("a", machine=machine), Host("b"), Host("c"))

@@ -169,5 +169,6 @@ def test_the_higher_quorum_is_verified():
     assert "set quorum to 2" in repr(find_advice(EAGER, Limits(processes=1)).forgotten)
 
 
+@pytest.mark.slow
 def test_a_proof_of_one_master_comes_with_a_note_about_freezes():
     assert "no-dual-activity-after-freeze" in next(Sentinel().not_checked(COUNTING.config))

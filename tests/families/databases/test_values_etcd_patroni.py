@@ -46,6 +46,7 @@ def altered(line):
     return PATRONI | {"db2/postgresql.auto.conf": f"fsync = on\n{line}"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("form", "start", "bad", "good", "note_id"),
     [

@@ -83,6 +83,7 @@ def test_the_lead_in_a_fence_race(tmp_path, *, delays, priority_delay, priority,
     assert (broken(loaded), bool(race.provided and race.provided.is_chance)) == (ids, is_chance)
 
 
+@pytest.mark.slow
 def test_a_fix_does_not_assume_the_timer_that_it_corrects(tmp_path, capsys):
     sbd = "SBD_DEVICE=/dev/sdb\nTimeout (watchdog) : 60\nTimeout (msgwait)  : 120"
     disk = f"{DISK} params pcmk_delay_base=n1:5s"

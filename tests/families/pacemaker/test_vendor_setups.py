@@ -88,6 +88,7 @@ def report_on(folder, lines, sbd="", totem="", nodes=2):
     return quorate.check(folder).clusters[0].report
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SETUPS)
 def test_a_reference_setup_passes_quietly(tmp_path, name):
     report = report_on(tmp_path, **SETUPS[name])

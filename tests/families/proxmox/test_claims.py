@@ -291,6 +291,7 @@ def test_a_guest_without_quorum_is_told_with_the_armed_node_that_resets_itself(g
     golden(conclusion[-1])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["partition", "risk(Rack)"])
 def test_guests_must_recover_from_each_required_fault_even_if_no_crash_is_required(fault):
     promises = Promises((("crash", 0), ("partition", 1)))

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from quorate.families.windows.claims import claims_about
 from quorate.families.windows.groups.claims.names import OF_GROUPS
 from quorate.families.windows.membership.claims.catalogue import asked_by_name
@@ -12,6 +14,7 @@ from quorate.families.windows.readers import read_cluster
 CLUSTERS = Path(__file__).resolve().parents[3] / "proofs" / "clusters"
 
 
+@pytest.mark.slow
 def test_the_lists_have_the_claims_about_all_examples():
     of_groups, of_membership = set(), set()
     for read in map(read_cluster, CLUSTERS.rglob("*.toml")):

@@ -26,6 +26,7 @@ def test_gallery_pictures_follow_the_rules_for_text_and_style(name: str) -> None
     assert block.width <= WIDEST
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", one_in(8, names()))
 def test_screen_readers_get_the_title_and_the_cause(name: str) -> None:
     explanation = recorded(name)

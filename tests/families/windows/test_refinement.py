@@ -107,6 +107,7 @@ def asked(claim) -> str:
     return str([{**one, "instances": (), "theorems": ()} for one in said])
 
 
+@pytest.mark.slow
 @given(with_share())
 @examples(1, suppress_health_check=list(HealthCheck))
 def test_a_share_does_what_a_cloud_does_that_is_lost_by_who_is_cut_off(own):

@@ -96,6 +96,7 @@ VERDICTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", VERDICTS)
 def test_verdicts(tmp_path, case):
     text, claim, verdict, exit_code = VERDICTS[case]

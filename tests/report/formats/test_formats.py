@@ -234,6 +234,7 @@ def test_no_name_is_more_than_a_name():
     json.loads(sarif(hostile))
 
 
+@pytest.mark.slow
 @given(st.text(), st.text())
 def test_every_name_can_be_written(name, title):
     any_report = report(name, title)

@@ -94,6 +94,7 @@ scopes = st.fixed_dictionaries(
 )
 
 
+@pytest.mark.slow
 @examples(40, suppress_health_check=TOO_DEEP)
 @given(formulas, tables, tables, scopes)
 def test_a_formula_and_its_translation_agree(formula, f, g, scope):
@@ -103,6 +104,7 @@ def test_a_formula_and_its_translation_agree(formula, f, g, scope):
     assert said == bool(expected)
 
 
+@pytest.mark.slow
 @examples(40, suppress_health_check=TOO_DEEP)
 @given(formulas, st.lists(st.integers(0, 15), min_size=8, max_size=8), scopes)
 def test_they_agree_wherever_the_numbers_fit_whatever_the_definitions_say(formula, values, scope):
@@ -114,6 +116,7 @@ def test_they_agree_wherever_the_numbers_fit_whatever_the_definitions_say(formul
     assert in_bits(Translation(defined), formula, scope, functions) == bool(expected)
 
 
+@pytest.mark.slow
 @examples(40, suppress_health_check=TOO_DEEP)
 @given(formulas, tables)
 def test_no_numbers_are_left(formula, values):

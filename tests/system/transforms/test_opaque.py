@@ -1,5 +1,6 @@
 """Formulas whose numbers are replaced by constants say less than before, never more."""
 
+import pytest
 import z3
 from hypothesis import given
 from hypothesis import strategies as st
@@ -69,6 +70,7 @@ formulas = st.one_of(
 )
 
 
+@pytest.mark.slow
 @given(st.lists(formulas, min_size=1, max_size=4))
 def test_what_can_be_satisfied_still_can(drawn):
     if satisfiable(*drawn):

@@ -76,6 +76,7 @@ def test_advice_is_to_put_it_outside():
     assert first.verdicts["survives-crash(1)"] == ("UNKNOWN", "PROVED")
 
 
+@pytest.mark.slow
 def test_advice_for_a_page_does_not_take_what_was_not_asked_for_unknown(monkeypatch):
     """A setting that makes a claim unknown for this cluster need not affect it with another
     witness."""

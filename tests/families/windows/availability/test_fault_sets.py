@@ -4,6 +4,7 @@ hand."""
 from collections.abc import Iterator
 from itertools import chain, combinations, product
 
+import pytest
 from hypothesis import given
 
 from quorate.families.windows.availability.fault_sets import FaultSet, fault_sets
@@ -89,6 +90,7 @@ def test_faults_stop_it_where_they_do_for_some_choice_of_who_gives_up_a_vote(cas
                 assert anyone.may_go_on(failed) or not any(one.goes_on(failed) for one in each)
 
 
+@pytest.mark.slow
 @examples(60)
 @given(exposed(sizes=(1, 2, 3)))
 def test_they_are_all_there_are_and_none_has_too_much(case):

@@ -92,6 +92,7 @@ def by_what_is_shared(situations: Situations, demand: Demand) -> Counter[frozens
     return found
 
 
+@pytest.mark.slow
 @examples(60)
 @given(exposed(sizes=(1, 2, 3)))
 def test_it_is_the_sum_over_every_situation(case):

@@ -170,6 +170,7 @@ def _next_in_list(model: Groups) -> EachStep:
     return place.each_step("next-in-list", model, {ActionLabel.TAKE_OVER: z3.Not(skipped)})
 
 
+@pytest.mark.slow
 @examples(25)
 @given(
     random_clusters_with_groups().filter(lambda c: len(c.nodes) > 2),

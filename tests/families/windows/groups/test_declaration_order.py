@@ -91,6 +91,7 @@ def placements(nodes, groups, name, enforced):
     return found
 
 
+@pytest.mark.slow
 @examples(15)
 @given(rivals(), st.permutations("ABC"), st.permutations(range(3)), st.booleans())
 def test_permuting_nodes_and_groups_changes_no_initial_state(groups, nodes, order, enforced):

@@ -66,6 +66,7 @@ def places(group: Group) -> dict[str, float]:
     return {text.text or "": float(text.attrib["y"]) for text in root.iter(f"{SVG}text")}
 
 
+@pytest.mark.slow
 def test_providers_are_drawn_below_dependents() -> None:
     down = places(EXCHANGE)
     assert down["Search"] < down["Information store"] < down["System attendant"] < down["MAIL01"]

@@ -213,6 +213,7 @@ def reached(verdict: HoldsTo | Proved) -> int:
     return verdict.depth if isinstance(verdict, HoldsTo) else DEEPEST
 
 
+@pytest.mark.slow
 @examples(4)
 @given(small_models())
 def test_what_is_proved_inductive_is_true_of_every_state_that_explicit_search_sees(model):
@@ -423,6 +424,7 @@ def proved_by_measure(system: System, claim: Progress) -> bool:
     return True
 
 
+@pytest.mark.slow
 @examples(4, suppress_health_check=[TOO_LARGE])
 @given(tiny_models())
 def test_an_action_that_names_choices_is_possible_with_them_if_it_is_possible_at_all(model):

@@ -109,6 +109,7 @@ def test_the_end_of_a_live_migration_is_explained_although_its_step_chooses_no_n
     assert said in life.explanation("t", "v").text()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("phase", "state", "label"), one_in(4, [*product(Phase, ResourceState, ActionLabel)])
 )

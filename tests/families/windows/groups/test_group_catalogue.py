@@ -207,6 +207,7 @@ def test_every_claim_holds_and_its_cover_is_reachable(of, name):
     assert all(result.as_expected for result in found)
 
 
+@pytest.mark.slow
 def test_a_run_keeps_only_the_storage_of_its_groups():
     """The description of the storage names a disk of one group, which is missing in a run about
     another group."""

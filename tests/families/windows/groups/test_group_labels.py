@@ -1,5 +1,6 @@
 """Every action label of groups has an action, or is known to be impossible."""
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -29,6 +30,7 @@ from tests.sweeping import examples
 APP = Resource("app")
 
 
+@pytest.mark.slow
 @examples(20)
 @given(st.data(), random_clusters_with_groups())
 def test_each_label_has_an_action_or_is_impossible(data, cluster):

@@ -95,6 +95,7 @@ def test_other_groups_do_no_harm_if_each_site_has_room_for_them(more):
 SOME = st.just(NODES) | st.lists(st.sampled_from(NODES), min_size=1, unique=True).map(sorted)
 
 
+@pytest.mark.slow
 @examples(8)
 @given(SOME, SOME, SOME, SOME, st.sampled_from("VD"))
 def test_site_claims_are_refuted_exactly_if_one_site_alone_lacks_something(

@@ -130,6 +130,7 @@ def _renamed(cluster, called):
     )
 
 
+@pytest.mark.slow
 @given(clusters(), st.integers(0, 9))
 @examples(2, suppress_health_check=list(HealthCheck))
 def test_renaming_keeps_symmetry_classes_and_texts(cluster, seed):

@@ -106,6 +106,7 @@ def assumptions_for(draw: st.DrawFn, cluster: Cluster) -> Assumptions:
     )
 
 
+@pytest.mark.slow
 @examples(8)
 @given(st.data(), clusters_with_groups())
 def test_the_model_agrees_with_the_reference_implementation(data, cluster):
@@ -118,6 +119,7 @@ def test_the_model_agrees_with_the_reference_implementation(data, cluster):
         pair.walk(first, Random(seed))
 
 
+@pytest.mark.slow
 @examples(8)
 @given(st.data(), clusters_with_groups())
 def test_model_and_reference_agree_near_the_initial_states(data, cluster):
@@ -133,6 +135,7 @@ def test_model_and_reference_agree_near_the_initial_states(data, cluster):
                 waiting.append((state, now))
 
 
+@pytest.mark.slow
 @examples(25)
 @given(st.data(), clusters_with_groups())
 def test_model_and_reference_have_the_same_initial_states(data, cluster):

@@ -61,6 +61,7 @@ def test_each_row_shows_the_state_after_its_last_step(name: str) -> None:
                     assert state.startswith("offline") == (not group.active_on(node))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("run", [dual_activity, ping_pong, two_machines])
 def test_the_words_of_a_diagram(run, golden) -> None:
     golden(" | ".join(lines_of(svg(run().picture(), embedded=True))))

@@ -57,6 +57,7 @@ NEWEST = WindowsVersion.WINDOWS_2025
 versions = st.sampled_from([WindowsVersion.WINDOWS_2012, WindowsVersion.WINDOWS_2012_R2, NEWEST])
 
 
+@pytest.mark.slow
 @examples(8)
 @given(
     clusters(sizes=(2, 3, 3), votes=votes, cables=False).filter(

@@ -98,6 +98,7 @@ def in_two_sites(draw: st.DrawFn) -> Cluster:
     return replace(cluster, nodes=nodes, witness=witness, sites=sites)
 
 
+@pytest.mark.slow
 @examples(40)
 @given(clusters(sizes=(1, 2, 3)) | in_two_sites())
 def test_counted_survival_agrees_with_the_reference_model(cluster):

@@ -79,6 +79,7 @@ SHARE_ON_A_NODE = Cluster(
 )
 
 
+@pytest.mark.slow
 @examples(30)
 @example(SHARE_ON_A_NODE)
 @given(clusters())

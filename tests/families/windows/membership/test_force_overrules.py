@@ -5,6 +5,7 @@ own."""
 from dataclasses import replace
 from itertools import product
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -40,6 +41,7 @@ NEWER = WindowsVersion.WINDOWS_2019
 versions = st.sampled_from([WindowsVersion.WINDOWS_2012_R2, NEWER])
 
 
+@pytest.mark.slow
 @examples(15)
 @given(
     clusters(sizes=(2, 2, 3), votes=votes, cables=False).filter(

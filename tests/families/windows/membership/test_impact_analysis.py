@@ -149,6 +149,7 @@ def clusters(draw: st.DrawFn) -> Cluster:
     return replace(plain, rule=NodeAndFileShareMajority(), witness=share)
 
 
+@pytest.mark.slow
 @examples(5)
 @given(clusters())
 def test_nodes_in_one_class_have_the_same_outcomes(cluster):

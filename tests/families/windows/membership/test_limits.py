@@ -18,6 +18,7 @@ def two_and_two(votes: int) -> str:
     return f"nodes = [{', '.join(main + other)}]\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("design", "name", "mark"),
     [

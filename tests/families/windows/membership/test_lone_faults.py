@@ -77,6 +77,7 @@ def stops(after: FaultSimulator, fault: Fault) -> bool:
     return any(after.alone(one) in {Impact.STOPS, Impact.MAY_STOP} for one in every)
 
 
+@pytest.mark.slow
 @examples(25)
 @given(clusters())
 def test_faults_that_stop_a_cluster_alone_agree_with_the_model(cluster):

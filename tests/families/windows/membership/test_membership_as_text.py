@@ -192,6 +192,7 @@ def test_a_share_forbids_what_a_disk_supplies(golden) -> None:
     assert "the copy on the disk is newer and should be used" in disk.text()
 
 
+@pytest.mark.slow
 def test_a_refutation_says_what_is_claimed_and_why_it_matters(golden) -> None:
     explanation = two_nodes()
     context = replace(

@@ -54,6 +54,7 @@ def test_every_label_has_an_action_or_is_lacking(case):
     assert accounted_for(case.model)
 
 
+@pytest.mark.slow
 @examples(20)
 @given(models(clusters(sizes=(1, 2, 3))))
 def test_every_label_has_an_action_or_is_lacking_under_any_assumptions(model):

@@ -36,6 +36,7 @@ def _renamed(own: Cluster) -> Cluster:
     )
 
 
+@pytest.mark.slow
 @given(clusters(sizes=(2, 3)), st.booleans())
 @examples(2, suppress_health_check=list(HealthCheck))
 def test_renamed_clusters_have_the_same_symmetry_classes_and_texts(own, votes_follow):

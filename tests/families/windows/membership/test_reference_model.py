@@ -7,6 +7,7 @@ from functools import lru_cache
 from itertools import product
 from typing import Any
 
+import pytest
 import z3
 from hypothesis import given
 from hypothesis import strategies as st
@@ -23,6 +24,7 @@ from tests.sweeping import examples
 LONGEST = 14
 
 
+@pytest.mark.slow
 @examples(20)
 @given(
     clusters(sizes=(1, 2, 3, 3, 4)),

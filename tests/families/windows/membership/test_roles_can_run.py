@@ -45,6 +45,7 @@ def marks(file, name):
     return {r.mark.value for r in quorate.check(file, claims=[name]).results if r.is_claim}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "settings", "owners", "votes", "mark"),
     [
@@ -82,6 +83,7 @@ def test_the_only_role_is_no_standby_even_in_a_manual_site(tmp_path):
     assert {CUT, "can-run-without-site"} <= {*claims(design(tmp_path, "", "CD"))}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("sides", "expected"), [("Main DR", {"accepted"}), ("A", {"fail"})])
 @pytest.mark.usefixtures("without_fixes")
 def test_one_partition_can_be_accepted(tmp_path, sides, expected):
@@ -90,6 +92,7 @@ def test_one_partition_can_be_accepted(tmp_path, sides, expected):
     assert marks(file, PARTITION) - {"pass"} == expected
 
 
+@pytest.mark.slow
 def test_the_proof_has_a_cover_a_mutant_and_a_certificate(tmp_path):
     file = design(tmp_path, STORAGE, "AC", votes=0)
     claim = claims(file)[CUT].with_mutants(Mutant.RUNS_WITHOUT_QUORUM)

@@ -41,6 +41,7 @@ def decided(cluster, exposure):
     return found
 
 
+@pytest.mark.slow
 @given(exposed())
 @examples(6)
 def test_risk_verdicts_agree_with_the_analysis_and_availability(drawn):

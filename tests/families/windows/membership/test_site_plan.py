@@ -34,6 +34,7 @@ FIVE = Cluster(
 )
 
 
+@pytest.mark.slow
 def test_the_site_plan_shows_sites_votes_and_paths_to_the_witness(golden):
     drawn = site_plan(FIVE)
     golden(drawn.description)

@@ -14,6 +14,7 @@ def files_below(root: Path) -> list:
     return Scan(root, root / "out").clusters
 
 
+@pytest.mark.slow
 def test_every_export_of_the_corpus_is_found_and_can_be_read():
     actual = files_below(WINDOWS)
     names = {file.path.name for file in actual}

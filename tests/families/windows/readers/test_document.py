@@ -36,6 +36,7 @@ def travelled(cluster: Cluster, requirements: Requirements = NOTHING_SAID) -> Cl
     return read.cluster
 
 
+@pytest.mark.slow
 @given(random_clusters_with_groups())
 def test_a_cluster_with_groups_is_read_back_from_its_document(cluster):
     assert travelled(cluster) == cluster
@@ -78,6 +79,7 @@ def test_a_default_value_is_left_out_of_the_document():
     }
 
 
+@pytest.mark.slow
 @given(random_clusters_with_groups())
 def test_no_default_is_written(cluster):
     assert list(defaults_written(document(cluster, Requirements()), "")) == []

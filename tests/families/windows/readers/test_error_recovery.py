@@ -70,6 +70,7 @@ def test_the_file_without_mistakes_is_read():
     assert parse_native(GOOD, "plant.toml").cluster.name == "Plant 3"
 
 
+@pytest.mark.slow
 @given(st.sets(st.sampled_from(sorted(MISTAKES)), min_size=1))
 def test_each_mistake_is_reported_exactly_once(made):
     text = GOOD

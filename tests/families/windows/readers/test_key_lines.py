@@ -191,6 +191,7 @@ def leaves(value: object, path: KeyPath = ()):
             yield from leaves(inner, (*path, name))
 
 
+@pytest.mark.slow
 @examples(50)
 @given(texts())
 @example('[""]\n"" = """\n[x]\ny = "" 1\\"""\n""" \n')

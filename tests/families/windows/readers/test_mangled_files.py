@@ -5,6 +5,7 @@ import pathlib
 import tomllib
 
 import jsonschema
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -125,6 +126,7 @@ def test_a_mangled_file_is_read_or_refused_in_one_line(tmp_path_factory, content
     assert refusal is None or is_one_line_about(str(path), refusal)
 
 
+@pytest.mark.slow
 @examples(75)
 @given(text=st.text(max_size=200))
 def test_any_text_is_refused_in_one_line_unless_it_is_a_cluster(text):

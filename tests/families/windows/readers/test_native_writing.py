@@ -82,6 +82,7 @@ def travelled(
     return parse_native(native_text(original), "copy.toml")
 
 
+@pytest.mark.slow
 @given(clusters() | random_clusters_with_groups())
 def test_a_cluster_is_read_back_from_its_file(cluster):
     assert travelled(cluster).cluster == cluster

@@ -116,12 +116,14 @@ def documents(draw: st.DrawFn) -> str:
     return json.dumps(document)
 
 
+@pytest.mark.slow
 @examples(50)
 @given(texts())
 def test_mangled_text_is_read_or_refused_in_one_sentence(file):
     answer(*file)
 
 
+@pytest.mark.slow
 @examples(50)
 @given(documents())
 def test_strange_values_are_read_or_refused_in_one_sentence(text):

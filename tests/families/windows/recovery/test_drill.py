@@ -89,6 +89,7 @@ def titles(text):
     return [c.title for c in claims_about(read.cluster, read.requirements) if c.name in OF_COPIES]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SOUND)
 def test_a_sound_design_is_recovered(tmp_path, name):
     result = checked(saved(tmp_path, SOUND[name]), DRILL)
@@ -96,6 +97,7 @@ def test_a_sound_design_is_recovered(tmp_path, name):
     assert not any("usable copy" in text or "hosts a" in text for text in result.conditions)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cause", FLAWED)
 def test_a_flawed_design_fails_for_its_own_reason(tmp_path, cause):
     result = checked(saved(tmp_path, FLAWED[cause]), DRILL)
