@@ -199,7 +199,6 @@ def first_failure(tmp_path, *lines):
         ({"f1": "list=ash", "f2": "list=box", "f3": "list=box"}, "add a fence device for elm"),
     ],
 )
-@pytest.mark.sampled
 def test_a_failure_points_at_the_device_with_the_mistyped_host(tmp_path, devices, fix):
     lines = [
         f"primitive {name} stonith:fence_virsh params ip=pdu username=u pcmk_host_{hosts}"

@@ -52,7 +52,6 @@ SETUPS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("chapter", SETUPS)
-@pytest.mark.sampled
 def test_a_setup_of_the_guide_passes_quietly(tmp_path, chapter):
     result = quorate.check(write(tmp_path, files=SETUPS[chapter]))
     (report,) = result.reports

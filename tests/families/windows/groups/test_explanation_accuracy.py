@@ -42,7 +42,6 @@ def steps(explanation: Explanation) -> Iterator[tuple[int, ActionLabel, str]]:
         yield number, explanation.transitions[number - 1].label, " ".join(told["sentences"])
 
 
-@pytest.mark.sampled
 def test_no_step_by_the_rules_is_said_to_be_against_them(explanation: Explanation) -> None:
     assert not [said for _, _, said in steps(explanation) if "against the rules" in said]
 

@@ -143,7 +143,6 @@ def test_a_reversed_dependency_is_removed_before_its_opposite_is_added():
         ("IP IP2 Name", "required-dependencies", "fail"),
     ],
 )
-@pytest.mark.sampled
 def test_a_missing_dependency_is_on_the_ordering_line(text, name, expected, answer, golden):
     mark, line = answer(design({"resources": resources(text)}), name)
     assert mark == expected

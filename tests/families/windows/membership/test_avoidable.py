@@ -50,7 +50,6 @@ def refuted(folder, text, name=TWO):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("case", AVOIDABLE)
-@pytest.mark.sampled
 def test_the_warning_shows_avoidable_faults_and_their_remedy(tmp_path, case):
     text, actions, remedy = AVOIDABLE[case]
     result = refuted(tmp_path, text, TWO if actions[1:] else "survives-isolation(1)")

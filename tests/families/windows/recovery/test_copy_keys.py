@@ -15,7 +15,6 @@ from tests.families.windows.recovery.designs import (
     instance,
     saved,
 )
-from tests.sweeping import one_in
 
 PAIR = {"M1": "auto", "M2": "auto"}
 SHORT = 'automatic_failover_set = ["M1", "M2"]'
@@ -93,7 +92,7 @@ FIXES = {
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("asked_once")
-@pytest.mark.parametrize("fix", one_in(2, [*FIXES]))
+@pytest.mark.parametrize("fix", FIXES)
 def test_advice_puts_data_where_the_role_is_meant_to_run(tmp_path, fix):
     advice = quorate.advise(saved(tmp_path, FIXES[fix]))
     assert advice.repairs[0].decisions == (fix,)
