@@ -1,12 +1,17 @@
 """Proofs, counterexamples to induction and certificates for specs with unbounded state."""
 
+import re
 from collections import deque
+from pathlib import Path
 
 import pytest
 
 import quorate as q
+from quorate.checker.accept import by_generalisation
 from quorate.checker.any_size import AnySizeProver
-from quorate.checker.specs.files import Settings, SpecScenario, claims_of
+from quorate.checker.batch import decide_batch
+from quorate.checker.query import ProofFound, Query, QueryKind
+from quorate.checker.specs.files import Settings, SpecScenario, claims_of, spec_claims
 from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.walking import keeps_growing
 from quorate.engines.inference.atoms import Cube, Literal, Vocabulary
@@ -21,7 +26,8 @@ from quorate.system.first_order.small_counts import without_counting
 from quorate.system.first_order.solver import Solver, Undecided, Unsatisfiable
 from tests.checker import unbounded_specs as specs
 from tests.cli.running import quorate
-from tests.sweeping import more
+from tests.spec.compiler.agreement import module_of
+from tests.sweeping import more, one_in
 
 
 def model_of(spec):
@@ -187,7 +193,19 @@ def test_a_bug_that_needs_more_nodes_is_refuted(tmp_path):
     file.write_text(JOURNAL.format(sizes="(2, q.ANY)", condition="len(self.writers) < 3"))
     checked = quorate("check", file, "--jobs", 1, "--timeout", 2)
     assert checked.returncode == 1
-    assert "REFUTED in 4 steps for 4 Node" in checked.stdout
+    assert re.search(r"REFUTED in 4 steps for \d+ Node; PROVED for 2 Node", checked.stdout)
+
+
+PROTOCOLS = Path(__file__).with_name("protocols")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", one_in(9, sorted((f.name for f in PROTOCOLS.glob("*.py")), reverse=True))
+)
+def test_a_protocol_in_natural_python_is_proved_unless_it_has_a_bug(name):
+    checked = quorate("check", PROTOCOLS / name, "--jobs", 1, "--timeout", 16)
+    assert checked.returncode == name.endswith("_with_bug.py"), checked.stdout
 
 
 FEW_IDS = """\
@@ -238,3 +256,99 @@ def test_a_proof_states_that_it_needs_no_error_in_any_order():
     assert claim.provided.clauses == (
         "no method raises an error in any order of a set, sort or dict",
     )
+
+
+class StopsBeforeTheEnd(q.Spec):
+    """The compiler suspects an error in `zip`, which Python never reaches."""
+
+    ticks: int = 0
+    short: list[specs.Node | None] = [None]
+    is_done: bool = False
+
+    @q.action
+    def tick(self):
+        self.ticks += 1
+
+    @q.action
+    def finish(self):
+        q.require(self.ticks == 10**9)
+        self.is_done = any(n for _, n in zip(self.short, (1, 2), strict=True))
+
+    @q.always
+    def never_done(self):
+        return len(self.short) == 1 and not self.is_done
+
+
+@pytest.mark.slow
+def test_a_fixed_size_is_not_proved_without_a_step_in_which_the_compiler_suspects_an_error():
+    claim = claims_of(Settings().instance(StopsBeforeTheEnd))[0]
+    [result] = decide_batch([Query(claim, QueryKind.CLAIM)], 1.5, certify=False)
+    assert result.is_undecided
+    assert "no-errors by finish raises" in result.reason
+
+
+def test_a_searched_size_inherits_a_proof_only_together_with_its_condition():
+    claims = spec_claims(StopsBeforeTheEnd, Settings())
+    query, proof = Query(claims[0], QueryKind.CLAIM), ProofFound((), "induction")
+    assert by_generalisation(query, {claims[0].follows_from: proof}) is None
+    assert by_generalisation(query, dict.fromkeys(claims, proof)) is proof
+
+
+BOXED = """\
+from dataclasses import dataclass, field
+from typing import Annotated
+import quorate as q
+
+class Ring(list):
+    def append(self, item):
+        self[:] = [item]
+
+@dataclass
+class Base:
+    term: int = 0
+    def bump(self):
+        self.term += 1
+        return ""
+
+@dataclass
+class Box(Base):
+    {member}
+
+class Boxed(q.Spec):
+    box: Box = Box()
+
+    @q.action
+    def step(self):
+        {step}
+
+    @q.always
+    def safe(self):
+        return self.box.term == 0
+"""
+
+
+def boxed(member, step):
+    spec = module_of(BOXED.format(member=member, step=step))["Boxed"]
+    return SpecScenario(Settings().instance(spec))
+
+
+@pytest.mark.parametrize(
+    ("member", "step", "is_compiled"),
+    [
+        ("count = Base.bump", "text = f'{self.box.count()}'", False),
+        ("__str__ = Base.bump", "text = str(self.box)", False),
+        ("def __str__(self): return f'{self.term}'", "text = str(self.box)", True),
+        ("log: list[int] = field(default_factory=Ring)", "self.box.log.append(1)", False),
+        ("term = property(lambda self: 0, lambda self, term: None)", "self.box.bump()", False),
+    ],
+)
+def test_a_record_with_hidden_behaviour_is_not_compiled(member, step, is_compiled):
+    assert boxed(member, step).ungrounded_model.can_prove("safe") == is_compiled
+
+
+def test_a_guard_in_a_method_of_a_record_makes_its_maximum_length_a_condition():
+    member = (
+        "log: Annotated[list[bool], q.Length(2)] = field(default_factory=list)\n"
+        "    def put(self): q.require(len(self.log) < 2); self.log.append(True)"
+    )
+    assert boxed(member, "self.box.put()").bounds == ("the maximum length of 2 for box",)

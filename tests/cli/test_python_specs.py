@@ -99,10 +99,8 @@ def test_ordinary_python_is_searched_and_one_line_says_why(run):
         "is-short PROVED for 2 Node; other sizes were not checked",
         "no-errors PROVED for 2 Node; other sizes were not checked",
         "Searched all 9 states for 2 Node.",
-        "Checked as plain Python. A proof for any size needs a change: spec.py:11:5: line: a list "
-        "needs a bound of up to 16; use a set if order is irrelevant, or write "
-        "Annotated[list[...], q.Length(3)] if 3 items are enough at every size (adding a guard to "
-        "keep it short would hide executions).",
+        "Checked as plain Python. A proof for any size needs a change: spec.py:18:24: join "
+        "(affects names): an f-string is not compiled; use a Literal, an Enum or a tuple.",
     ]
     assert result.returncode == 0
 

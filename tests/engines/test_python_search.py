@@ -282,7 +282,7 @@ def test_a_change_to_a_parameter_from_the_state_is_not_lost():
     ("member", "reason"),
     [
         (action("self.x = i", "start", "i: int", "q.init"), "bound it with q.Range"),
-        (action("return self.x != i", "holds", "i: int", "q.always"), "bound it with q.Range"),
+        (action("return self.x != i", "holds", "i: int", "q.sometimes"), "bound it with q.Range"),
         ("shared: dict[int, list[int]] = dict.fromkeys((1, 2), [])", "between several places"),
     ],
 )

@@ -26,6 +26,7 @@ from quorate.checker.query import Query, QueryKind, queries_about
 from quorate.checker.selection import Selection
 from quorate.checker.single_faults import divided
 from quorate.checker.specs.claims import PropertyOf, spec_claim
+from quorate.checker.specs.explicit_batch import method_of
 from quorate.checker.specs.files import NO_ERRORS_NEEDED, Settings, SpecScenario
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_model import PythonModel
@@ -298,7 +299,7 @@ class Claims:
                 )
         try:
             scenario = query.claim.scenario
-            model, today = _ungrounded_model(scenario, stored) or self._model(scenario)
+            model, today = _ungrounded_model(query, stored) or self._model(scenario)
             asked: Any = query.asks(model)
             property_ = (
                 property_data(asked) if isinstance(today, StoredSystem) else claim_data(asked)
@@ -379,14 +380,15 @@ class Claims:
 
 
 def _ungrounded_model(
-    scenario: Scenario, stored: StoredSystem | StoredFirstOrderSystem
+    query: Query, stored: StoredSystem | StoredFirstOrderSystem
 ) -> tuple[Model, StoredSystem | StoredFirstOrderSystem] | None:
     """Return the first-order model in which a spec that is not grounded was proved."""
+    scenario = query.claim.scenario
     if not (isinstance(scenario, SpecScenario) and isinstance(stored, StoredFirstOrderSystem)):
         return None
     if scenario.not_compiled:
         for model in (scenario.general_model, scenario.ungrounded_model):
-            if model and model.fixed == stored.fixed:
+            if model and model.fixed == stored.fixed and model.can_prove(method_of(query)):
                 return model, model.stored
     return None
 

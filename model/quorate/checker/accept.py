@@ -135,7 +135,16 @@ def by_exhaustion(search: Exhausted, tried: tuple[str, ...]) -> ProofFound:
 def by_generalisation(query: Query, answers: Mapping[Claim, Answer]) -> ProofFound | None:
     """The proof of the more general claim that the query follows from, if `answers` has one."""
     general = query.claim.follows_from
-    proof = answers.get(general) if general and query.kind is QueryKind.CLAIM else None
+    if general is None or query.kind is not QueryKind.CLAIM:
+        return None
+    if general.provided and getattr(query.claim.scenario, "not_compiled", None):
+        # The condition is about the compiled spec, so a search in CPython cannot meet it later.
+        proved = (claim for claim, answer in answers.items() if isinstance(answer, ProofFound))
+        if (general.subject, general.provided.decided_by) not in (
+            (c.subject, c.name) for c in proved
+        ):
+            return None
+    proof = answers.get(general)
     return proof if isinstance(proof, ProofFound) else None
 
 

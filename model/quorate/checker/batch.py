@@ -140,7 +140,7 @@ def decide_batch(
             result = sizes.decide(query, prove) if sizes else prove()
         elif checker is None:
             assert explicit is not None
-            result = explicit.decide_ungrounded(query, partial(prove_in, query))
+            result = explicit.decide_ungrounded(query, prove_in)
         else:
             symbolic = partial(
                 _symbolic,

@@ -18,7 +18,8 @@ from quorate.spec.language import Role
 from quorate.spec.order.flow import name_of
 from quorate.spec.processes.nodes import bound_names
 from quorate.spec.reading import codes_of, definition_of, functions_of, is_users, named_by
-from quorate.spec.types import ListType, parts
+from quorate.spec.sources import declared_classes
+from quorate.spec.types import ListType, Type, parts
 
 
 @dataclass(frozen=True)
@@ -36,10 +37,19 @@ class LengthBound:
 
 def length_bounds(instance: SpecInstance) -> Iterator[LengthBound]:
     for attribute in (a for a in instance.declared if not a.is_constant):
-        lengths = (part.longest for part in parts(attribute.type) if isinstance(part, ListType))
-        longest = max(filter(None, lengths), default=0)
-        if longest and (tests := [*_Steps(instance).tests_of(attribute.name, longest)]):
-            yield LengthBound(attribute.name, longest, tests)
+        longest = _longest(attribute.type)
+        if not longest:
+            continue
+        # The methods of a record know its list only by the name of the field.
+        fields = (field for part in parts(attribute.type) for field in getattr(part, "fields", ()))
+        names = (attribute.name, *(name for name, type_ in fields if _longest(type_)))
+        steps = _Steps(instance)
+        if tests := dict.fromkeys(test for name in names for test in steps.tests_of(name, longest)):
+            yield LengthBound(attribute.name, longest, [*tests])
+
+
+def _longest(type_: Type) -> int:
+    return max((p.longest or 0 for p in parts(type_) if isinstance(p, ListType)), default=0)
 
 
 class _Steps:
@@ -50,7 +60,8 @@ class _Steps:
         self._measures = {"len"}
         """The functions that may return a length, including those whose source is not read."""
         names = [method.name for method in (*instance.with_role(Role.INIT), *instance.actions)]
-        functions = [(function.__name__, function) for function in functions_of(instance.spec)]
+        owners = dict.fromkeys((instance.spec, *declared_classes(instance)))
+        functions = [(f.__name__, f) for owner in owners for f in functions_of(owner)]
         functions += [
             p
             for _, f in functions

@@ -47,7 +47,7 @@ class Sources:
 def _functions(instance: SpecInstance) -> list[FunctionType]:
     """The spec's `functions_of`, plus the methods of declared types and the functions in tables."""
     found: dict[FunctionType, None] = {}
-    owners = [instance.spec, *dict.fromkeys(_declared_classes(instance))]
+    owners = [instance.spec, *dict.fromkeys(declared_classes(instance))]
     for owner in owners:
         new = [function for function in functions_of(owner) if function not in found]
         found |= dict.fromkeys(new)
@@ -61,7 +61,7 @@ def _functions(instance: SpecInstance) -> list[FunctionType]:
     return [*found]
 
 
-def _declared_classes(instance: SpecInstance) -> Iterator[Any]:
+def declared_classes(instance: SpecInstance) -> Iterator[Any]:
     types = [attribute.type for attribute in instance.attributes]
     types += (type_ for method in instance.methods for _, type_ in method.parameters)
     for part in (part for type_ in types for part in parts(type_)):

@@ -7,8 +7,8 @@ start, because their proofs have lemmas and certificates for other solvers.
 import math
 import time
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
-from functools import cached_property
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
 
 from quorate.checker.accept import by_exhaustion, for_any_size
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
@@ -18,7 +18,7 @@ from quorate.checker.inferred import Safety
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import MODEL, Result
-from quorate.checker.specs.claims import PropertyOf
+from quorate.checker.specs.claims import PropertyOf, spec_claim
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.induction_report import describe
@@ -56,7 +56,7 @@ CHECKING, WARNING, SHORTENING = 500, 5000, 20_000
 that looks for a shorter run."""
 _BEFORE_INVARIANTS = 25_000
 """The calls of a search after which it is worth asking whether the state grows without end."""
-_Prover = Callable[[AnySizeModel, float], Result]
+_Prover = Callable[[Query, AnySizeModel, float], Result]
 
 
 @dataclass
@@ -72,6 +72,7 @@ class ExplicitBatch:
     """The seconds that the search has been given, for all queries together."""
     _has_walked: bool = False
     _any_size: AnySizeProver | None = None
+    _error_proofs: dict[AnySizeModel, Result] = field(default_factory=dict)
     _liveness: "ExplicitBatch | None" = None
     """A search that skips the safety properties, which the symbolic engines usually prove."""
 
@@ -132,12 +133,7 @@ class ExplicitBatch:
         scenario, proof = query.claim.scenario, None
         assert isinstance(scenario, SpecScenario)
 
-        def by_invariants(model: AnySizeSpecModel, share: float) -> Result | None:
-            if method_of(query) not in model.properties:
-                return None
-            self.begins()
-            return prove(model, share * self.seconds)
-
+        by_invariants = partial(self._by_invariants, query, prove)
         if self._seems_endless and self.python.has_run_out:
             if not (result := self._result(query)).is_undecided:
                 return result
@@ -162,6 +158,25 @@ class ExplicitBatch:
         self.begins()
         self.python.search(countdown(self.seconds / 16), _BEFORE_INVARIANTS)
         return self.python.seems_endless()
+
+    def _by_invariants(
+        self, query: Query, prove: _Prover, model: AnySizeSpecModel, share: float
+    ) -> Result | None:
+        if not model.can_prove(method_of(query)):
+            return None
+        self.begins()
+        result = prove(query, model, share * self.seconds)
+        if result.is_undecided or method_of(query) == NO_ERRORS:
+            return result
+        # The system lacks each step in which the compiler suspects an error. A search that finds no
+        # error in CPython would not show that no such step exists.
+        if model not in self._error_proofs:
+            self.begins()
+            assert isinstance(query.claim.scenario, SpecScenario)
+            no_errors = Query(spec_claim(query.claim.scenario, NO_ERRORS), QueryKind.CLAIM)
+            self._error_proofs[model] = prove(no_errors, model, share * self.seconds)
+        errors = self._error_proofs[model]
+        return Result(query, errors.answer, 0.0, {}) if errors.is_undecided else result
 
     def _combined(self, searched: Result, proof: Result, model: AnySizeSpecModel) -> Result:
         """Return the proof, or else say why both the search and the proof have failed."""

@@ -338,9 +338,7 @@ class SpecScenario:
     @cached_property
     def ungrounded_model(self) -> AnySizeSpecModel:
         """The one system in which all properties of a fixed size are proved if no search ends."""
-        spec = self.slice.spec if self.slice else compiled(self.instance, self.without)
-        has_all_errors = not (spec.uncompiled or (self.slice and self.slice.may_fail))
-        return replace(self, errors=has_all_errors).first_order_model()
+        return replace(self, errors=True).first_order_model()
 
     @cached_property
     def general_model(self) -> AnySizeSpecModel | None:

@@ -87,6 +87,12 @@ class AnySizeSpecModel(AnySizeModel):
         """The compiled spec, unless part of it was left out."""
         return self.spec if self.slice is None or self.slice.is_whole else None
 
+    def can_prove(self, name: str) -> bool:
+        """Whether the system's property of this name is that of the whole spec."""
+        assert self.spec is not None
+        lacks_errors = self.spec.uncompiled or (self.slice and self.slice.may_fail)
+        return name in self.properties and not (name == NO_ERRORS and lacks_errors)
+
     @property
     def instance(self) -> SpecInstance:
         assert self.spec is not None

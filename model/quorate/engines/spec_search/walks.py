@@ -1,6 +1,7 @@
 """Random walks over the cached steps of a spec, which reach states too deep for a full search."""
 
 import math
+import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
@@ -17,7 +18,6 @@ from quorate.spec.interpreter import SpecState
 from quorate.spec.language import Role
 from quorate.spec.order.runs import OrderMatters
 from quorate.spec.weights import Weights
-from quorate.system.cpu_time import countdown
 
 MOST_CALLS, MOST_KEYS = 250_000, 2000
 """Past these limits, the next walk starts with an empty cache, which bounds the memory.
@@ -132,13 +132,17 @@ class Walks:
     def _take(
         self, start: SpecState, length: int, wanted: frozenset[str], random: Random, seconds: float
     ) -> Walk:
-        remaining = countdown(seconds) if seconds < math.inf else None
+        deadline = time.process_time() + seconds if seconds < math.inf else None
         here = self._visit(self._encoded(start))
         shown = set(here.shown)
         weights = Weights(self._actions, random)
         steps: list[Call] = []
         while len(steps) < length and wanted.isdisjoint(shown) and here.is_within:
-            if remaining and len(steps) % _BETWEEN_CLOCK_READINGS == 0 and remaining() <= 0:
+            if (
+                deadline
+                and len(steps) % _BETWEEN_CLOCK_READINGS == 0
+                and time.process_time() > deadline
+            ):
                 break
             if len(steps) % _BETWEEN_REFRESHES == 0:
                 for tree in self._trees:

@@ -108,6 +108,8 @@ class Constants:
             if isinstance(value, dict) and type(value) is not dict:
                 name = type(value).__name__
                 raise Refusal(f"a {name} is not compiled; use q.each, or a dict with get")
+            if isinstance(value, _COLLECTIONS) and type(value) not in _COLLECTIONS:
+                raise Refusal(_SUBCLASS)
             if isinstance(value, deque) and value.maxlen is not None:
                 raise Refusal(
                     "maxlen is not compiled; call popleft() yourself when the deque is full"
@@ -194,7 +196,8 @@ class Constants:
             return term
 
 
-_SUBCLASS = "this initial value is of a subclass; declare its exact class"
+_COLLECTIONS = (list, deque, set, frozenset)
+_SUBCLASS = "this initial value is of a subclass; use the declared class itself"
 _USE = "use bool, int, a string, an Enum, a set, a dict, a tuple or a frozen dataclass"
 
 

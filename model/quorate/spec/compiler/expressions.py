@@ -23,6 +23,7 @@ from quorate.spec.compiler.execution import (
     Read,
     Reference,
     Root,
+    Write,
     fields,
     immutable,
 )
@@ -494,16 +495,29 @@ class Expressions(Comprehensions):
                 return self.functions.call(
                     function, [self.expression(operand), self._union(classes)], {}
                 )
-        arguments = [value for argument in node.args for value in self._argument(callee, argument)]
-        named = {k.arg: self.expression(k.value) for k in node.keywords if k.arg}
-        if len(named) < len(node.keywords):
-            raise Refusal("** is not compiled; name each argument")
+        arguments, named = self._all_arguments(callee, node)
         return self.execution.each(
             callee,
             lambda f: isinstance(f, BoundMethod) or (isinstance(f, Known) and callable(f.value)),
             "this is not a function; remove the ()",
             lambda option: self._apply(option, arguments, named),
         )
+
+    def _all_arguments(self, callee: Value, node: ast.Call) -> tuple[list[Value], dict[str, Value]]:
+        log, arguments, lazy_reads = self.execution.log, list[Value](), list[tuple[int, int]]()
+        for argument in node.args:
+            start, given = len(log), [*self._argument(callee, argument)]
+            if any(values.is_a(part, Iterator) for v in given for _, part in values.branches(v)):
+                lazy_reads.append((start, len(log)))
+            arguments += given
+        named = {k.arg: self.expression(k.value) for k in node.keywords if k.arg}
+        if len(named) < len(node.keywords):
+            raise Refusal("** is not compiled; name each argument")
+        for start, end in lazy_reads:
+            written = {access.root for access in log[end:] if isinstance(access, Write)}
+            if any(access.root in written for access in log[start:end]):
+                raise Refusal("a later argument changes what an iterator reads; compute it first")
+        return arguments, named
 
     def _about_process(self, is_label: bool, nodes: Sequence[ast.expr]) -> Value:
         """Compile `q.at` or `q.local`."""

@@ -14,8 +14,8 @@ from quorate.spec.compiler.effects import READ, Effects, Levels, lower
 from quorate.spec.compiler.source import NotCompiled
 from quorate.spec.instance import SpecInstance, place_of
 from quorate.spec.processes import PC
-from quorate.spec.reading import class_values, codes_of, definition_of, named_by
-from quorate.spec.sources import Sources
+from quorate.spec.reading import class_values, codes_of, definition_of, is_users, named_by
+from quorate.spec.sources import Sources, declared_classes
 
 Variable: TypeAlias = tuple[Callable[..., Any], str]
 
@@ -73,6 +73,8 @@ class Omissions:
         self._user_methods = {code.co_name for f in self._functions for code in codes_of(f)}
         for _, value in (pair for function in self._functions for pair in named_by(function)):
             self._user_methods.update(dict(class_values(value)) if isinstance(value, type) else ())
+        for cls in declared_classes(instance):
+            self._user_methods.update(*(vars(base) for base in cls.__mro__ if is_users(base)))
         self.rebound: set[str] = set()
         """The globals and class variables that some function may assign."""
         self._changed: set[int] = set()

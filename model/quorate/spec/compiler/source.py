@@ -2,6 +2,7 @@
 
 import ast
 import dataclasses
+import dis
 import inspect
 import os
 from dataclasses import dataclass
@@ -13,6 +14,7 @@ from quorate.errors import InputError, Place
 from quorate.spec.instance import place_of
 from quorate.spec.language import OrderedSort, Sort, Spec
 from quorate.spec.reading import codes_in, definition_of, file_text, parsed, written_code
+from quorate.spec.types import field_names, is_changeable
 
 
 class NotCompiled(InputError):
@@ -117,6 +119,28 @@ def check_class(cls: type, *, may_be_mutable: bool = False) -> None:
         if not is_plain or not all(field.compare and field.init for field in fields):
             reason = "a record is compared by all its fields; write @dataclass(frozen=True) alone"
             raise NotCompiled(reason, place_of(cls))
+        if is_changeable(cls):
+            _check_mutable(cls)
 
 
-_LIBRARIES = ("collections", "dataclasses", "enum")
+def _check_mutable(record: type) -> None:
+    """Refuse a record that may change, or run other code, where the syntax does not show it."""
+    names = field_names(record)
+    for name in names:
+        member = inspect.getattr_static(record, name, None)
+        if inspect.isdatadescriptor(member) and not inspect.ismemberdescriptor(member):
+            reason = f"the field {name} is also a property; make it a plain field"
+            raise NotCompiled(reason, place_of(record))
+    for name in ("__repr__", "__str__", "__format__"):
+        method = getattr(record, name)
+        if not inspect.isfunction(method) or method.__globals__["__name__"] in _LIBRARIES:
+            continue
+        for code in codes_in(method.__code__):
+            operations = (step.opname for step in dis.get_instructions(code))
+            writes = any(operation.startswith(("STORE", "DELETE")) for operation in operations)
+            if writes or not {*code.co_names} <= {*names, "len", "sorted"}:
+                reason = f"{name} may change the record; let it only format the fields"
+                raise NotCompiled(reason, place_of(method))
+
+
+_LIBRARIES = ("collections", "dataclasses", "enum", "reprlib")
