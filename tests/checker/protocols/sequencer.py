@@ -42,7 +42,7 @@ class Sequencer(q.Network, messages=Order, loses=True, repeats=True):
 
     @q.always
     def total_order(self, a: Node, b: Node):
-        return all(x == y for x, y in zip(self.delivered[a], self.delivered[b]))
+        return all(x == y for x, y in zip(self.delivered[a], self.delivered[b], strict=False))
 
 
 class Wraps(Sequencer, violates="total_order"):

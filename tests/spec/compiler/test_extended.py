@@ -264,6 +264,7 @@ class Link(q.Network, messages=Data, ordered={ordered}, loses=True, repeats=True
         ("for e in self.xs:\n    self.ys.append(e)\n    self.ys.append(0)", "unbounded"),
         ("for e in self.xs:\n    if e not in self.ys:\n        self.ys.append(e)", "unbounded"),
         ("for v in self.waiting:\n    self.lists[v].append(1)", "unbounded"),
+        ("self.xs = max(self.xs[:1], self.ys[:2], key=len)", "use an if"),
         ("self.ys = [sum((e for e in self.xs), self.xs.pop())]", "later argument"),
         ("self.ys = [max((e for e in self.xs), default=self.xs.pop())]", "later argument"),
         ("for _ in zip(reversed(self.xs), [self.xs.pop()]):\n    pass", "later argument"),

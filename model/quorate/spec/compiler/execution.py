@@ -347,6 +347,11 @@ class Execution:
             for condition, part in branches(value)
         )
 
+    def content_of(self, root: Root) -> Value:
+        if not root.value and root not in self.store:  # `for_each` has discarded a temporary.
+            raise Refusal("a new mutable object cannot be selected in this way; use an if")
+        return root.value or self.store[root]
+
     def peek(self, value: Value) -> Value:
         """What a reference refers to, without a note in the log."""
         if not isinstance(value, Reference):
@@ -355,7 +360,7 @@ class Execution:
             if not move.target or self._writes[move.target] != move.writes:
                 raise Refusal(_STORED)
             self.log.append(Read(move.target, ()))
-        content = _at(value.root.value or self.store[value.root], value.keys)
+        content = _at(self.content_of(value.root), value.keys)
         for condition, old in reversed([*self._replacements(value)]):
             content = merge(condition, _at(old, value.keys), content)
         if any(values.is_a(part, list) for _, part in branches(content)) and not value.keys:
@@ -431,7 +436,7 @@ class Execution:
         return immutable(value)
 
     def _refusal_of_alias(self, reference: Reference) -> Refusal:
-        content = _at(reference.root.value or self.store[reference.root], reference.keys)
+        content = _at(self.content_of(reference.root), reference.keys)
         is_record = any(fields(part) for _, part in branches(content))
         return Refusal(_RECORD_ALIAS if is_record else _ALIAS)
 
@@ -469,7 +474,7 @@ class Execution:
             values.check_labels(Product(tuple, written), labels_in(root.type))
         self.log.append(replace(write, condition=and_(self.path, write.condition)))
         self._writes[root] += 1
-        old = self.store[root]
+        old = self.content_of(root)
         fresh = Case(write.variables, write.condition, Product(tuple, write.keys), write.operand)
         fresh = fresh.substituted({})
         keys = fresh.item.items if isinstance(fresh.item, Product) else ()

@@ -368,7 +368,7 @@ def _layers(value: Value, execution: Execution) -> float:
         case Reference(Root(type=type_), keys) if type_:
             return mutable_layers(type_) - len(keys)
         case Reference(root):
-            return 1 if _is_flat(root.value or execution.store[root]) else READ
+            return 1 if _is_flat(execution.content_of(root)) else READ
         case values.Choice(branches):
             return max((_layers(part, execution) for _, part in branches), default=0)
     with suppress(Refusal):
