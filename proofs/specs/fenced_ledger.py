@@ -44,7 +44,7 @@ class FencedLedger(q.Spec):
 
     @q.action
     def deliver(self, write: Write) -> None:
-        """The ledger receives a write and checks its token."""
+        """By the ledger. It receives a write and checks its token."""
         q.require(write in self.in_flight)
         self.in_flight.remove(write)
         if write.token >= self.fence:

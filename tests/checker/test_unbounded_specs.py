@@ -254,41 +254,42 @@ class StopsBeforeZero(q.Spec):
 def test_a_proof_states_that_it_needs_no_error_in_any_order():
     claim, _ = claims_of(Settings().instance(StopsBeforeZero))
     assert claim.provided.clauses == (
-        "no method raises an error in any order of a set, sort or dict",
+        "no method raises an error, even for items that an early exit skips",
     )
 
 
-class StopsBeforeTheEnd(q.Spec):
-    """The compiler suspects an error in `zip`, which Python never reaches."""
+class AddsTrue(q.Spec):
+    """The compiler suspects a wrong type, but Python keeps the 1 that equals True."""
 
     ticks: int = 0
-    short: list[specs.Node | None] = [None]
+    ids: set[int] = {1}
     is_done: bool = False
 
     @q.action
-    def tick(self):
+    def tick(self, node: specs.Node):
         self.ticks += 1
 
     @q.action
     def finish(self):
         q.require(self.ticks == 10**9)
-        self.is_done = any(n for _, n in zip(self.short, (1, 2), strict=True))
+        self.ids.add(True)
+        self.is_done = True
 
     @q.always
     def never_done(self):
-        return len(self.short) == 1 and not self.is_done
+        return not self.is_done
 
 
 @pytest.mark.slow
 def test_a_fixed_size_is_not_proved_without_a_step_in_which_the_compiler_suspects_an_error():
-    claim = claims_of(Settings().instance(StopsBeforeTheEnd))[0]
+    claim = claims_of(Settings().instance(AddsTrue))[0]
     [result] = decide_batch([Query(claim, QueryKind.CLAIM)], 1.5, certify=False)
     assert result.is_undecided
     assert "no-errors by finish raises" in result.reason
 
 
 def test_a_searched_size_inherits_a_proof_only_together_with_its_condition():
-    claims = spec_claims(StopsBeforeTheEnd, Settings())
+    claims = spec_claims(AddsTrue, Settings())
     query, proof = Query(claims[0], QueryKind.CLAIM), ProofFound((), "induction")
     assert by_generalisation(query, {claims[0].follows_from: proof}) is None
     assert by_generalisation(query, dict.fromkeys(claims, proof)) is proof

@@ -354,3 +354,31 @@ def test_a_proof_names_the_range_of_an_int_that_was_tried(tmp_path):
     assert f"is-secret  PROVED, {condition}" in text
     assert f"2 proved, {condition}" in text.splitlines()[-1]
     assert '"proved on condition"' in quorate("check", path, "--json").stdout
+
+
+EARLY_EXIT = """\
+import quorate as q
+
+class EarlyExit(q.Spec):
+    ticks: int = 0
+    differs: bool = False
+
+    @q.action
+    def tick(self):
+        q.require(self.ticks < 1500)
+        self.ticks += 1
+
+    @q.action
+    def compare(self):
+        q.require(self.ticks == 1500)
+        self.differs = any(a != b for a, b in zip((1,), (2, 3), strict=True))
+
+    @q.always
+    def agrees(self):
+        return not self.differs
+"""
+
+
+@pytest.mark.slow
+def test_a_step_with_an_error_that_python_never_reaches_still_counts(run):
+    assert lines(run(EARLY_EXIT, "--timeout", 8))[1] == "agrees REFUTED in 1501 steps"

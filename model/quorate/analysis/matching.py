@@ -298,8 +298,7 @@ class Claims:
                     f"its description is not confirmed; the current description is: {now.sentence}"
                 )
         try:
-            scenario = query.claim.scenario
-            model, today = _ungrounded_model(query, stored) or self._model(scenario)
+            model, today = _ungrounded_model(query, stored) or self._model(query.claim.scenario)
             asked: Any = query.asks(model)
             property_ = (
                 property_data(asked) if isinstance(today, StoredSystem) else claim_data(asked)

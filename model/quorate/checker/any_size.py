@@ -128,7 +128,8 @@ class AnySizeProver:
             others = (p for p in self.model.properties.values() if isinstance(p, Invariant))
             self._known = self._inductive(_distinct((*self.model.first_order.lemmas, *others)))
         known = _distinct((*self._known, *self._confirmed))
-        yield known, INDUCTION, self.remaining_seconds
+        may_never_end = any(symbol.is_sparse for symbol in self.model.first_order.variables)
+        yield known, INDUCTION, self._half_the_time() if may_never_end else self.remaining_seconds
         # A proposal that relied on a lemma which z3 cannot decide would fail too.
         usable = tuple(x for x in self.model.first_order.lemmas if x not in self._undecided)
         finder = LemmaFinder(

@@ -29,7 +29,7 @@ def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) ->
     proofs = {r.claim: r.answer for r in results if r.is_claim and isinstance(r.answer, ProofFound)}
     never = {r.claim: r.answer for r in results if isinstance(r.answer, NeverHappens)}
     covered = [_doubted(_without_cover(_from_general(r, proofs), never), doubts) for r in results]
-    covered = _with_other_parts(covered)
+    covered = _with_other_parts(_without_contradictions(covered))
     proved = {
         (result.claim.subject, name): result.doubts
         for result in covered
@@ -50,6 +50,27 @@ def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) ->
         )
 
     return [*map(completed, covered)]
+
+
+def _without_contradictions(results: Sequence[Result]) -> list[Result]:
+    """Replace each proof that the search for errors has contradicted.
+
+    A compiled spec lacks the steps in which the compiler suspects an error. If CPython raises none,
+    the search meets the proof's side condition, although these steps exist.
+    """
+    seen = {
+        (result.claim.subject, name): refuted
+        for result in results
+        if isinstance(result.answer, ProofFound)
+        for name, refuted in result.answer.counterexamples.items()
+    }
+
+    def corrected(result: Result) -> Result:
+        is_proof = seen and result.is_claim and isinstance(result.answer, ProofFound)
+        refuted = seen.get((result.claim.subject, result.claim.name)) if is_proof else None
+        return replace(result, answer=refuted, certificate={}) if refuted else result
+
+    return [*map(corrected, results)]
 
 
 def _with_other_parts(results: Sequence[Result]) -> list[Result]:

@@ -1,7 +1,8 @@
 """Queries about claims, and their answers as plain values that can leave the process."""
 
 import enum
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from typing import TypeAlias
 
@@ -179,6 +180,8 @@ class ProofFound:
     tried: tuple[str, ...] = ()
     bounds: tuple[str, ...] = ()
     """The constraints, default capacity and list lengths beyond which nothing was proved."""
+    counterexamples: Mapping[str, Refuted] = field(default_factory=dict, compare=False, repr=False)
+    """The violations that a search for errors has seen on its way, by the name of the claim."""
 
 
 @dataclass(frozen=True)

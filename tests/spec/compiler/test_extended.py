@@ -30,7 +30,7 @@ LISTS = [
     "self.items = self.items[::-1]\nself.row = self.row[::-1] + (1, 2)[::-1]",
     "self.xs = [self.y] * self.total",
     "self.xs = [i * e for i, e in enumerate(reversed(self.xs), 1)]",
-    "self.xs = [a - b for a, b in zip(self.xs, self.ys, strict=yes)]",
+    "self.xs = [a - b for a, b in zip(self.xs, self.ys)]",
     "self.xs = [*range(self.total, -1, -1), *range(self.x, self.total)]",
     "self.total = max(self.xs) - min(self.ys, default=5) + sum(self.xs)",
     "self.total = q.choose(self.xs)",
@@ -170,6 +170,9 @@ def test_a_property_is_that_of_cpython(result):
 @pytest.mark.parametrize(
     "body",
     [
+        "self.xs = [a - b for a, b in zip(self.xs, self.ys, strict=yes)]",
+        "self.flag = any(a != b for a, b in zip(self.xs, self.ys, strict=True))",
+        "self.flag = self.ids.isdisjoint(2 // e for e in self.xs)",
         "a, b = self.ids\nself.total = a - b",
         "self.flag = all(a < b for a, b in itertools.combinations(self.ids, 2))",
         "self.flag = any(a // b for a, b in itertools.combinations(self.xs, 2))",
@@ -177,7 +180,7 @@ def test_a_property_is_that_of_cpython(result):
         "for e in sorted(self.ids, reverse=True):\n    if e:\n        break\n    raise ValueError",
     ],
 )
-def test_an_unknown_order_includes_that_of_cpython(body):
+def test_an_unknown_order_or_an_early_exit_includes_the_step_of_cpython(body):
     check_random_states(agreement_for(body, exact=False))
 
 

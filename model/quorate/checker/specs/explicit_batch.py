@@ -18,7 +18,7 @@ from quorate.checker.inferred import Safety
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import MODEL, Result
-from quorate.checker.specs.claims import PropertyOf, spec_claim
+from quorate.checker.specs.claims import PropertyOf, claim_name, spec_claim
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.induction_report import describe
@@ -30,7 +30,7 @@ from quorate.engines.spec_search.search import ENGINE
 from quorate.errors import InputError
 from quorate.evidence.certificates.making import search_certificate
 from quorate.spec.compiler import CompiledSpec
-from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, SAFETY
 from quorate.spec.language import ANY, LIVENESS, Role
 from quorate.system import ActionKind, Refuted, Unknown
 from quorate.system.cpu_time import countdown
@@ -68,6 +68,8 @@ class ExplicitBatch:
     seconds: float
     begins: Callable[[], object]
     certify: bool
+    dependent: Sequence[str] = ()
+    """The properties whose proofs rely on this batch's no-errors, which the search checks too."""
     _searched_for: float = 0.0
     """The seconds that the search has been given, for all queries together."""
     _has_walked: bool = False
@@ -94,9 +96,18 @@ class ExplicitBatch:
         if not (isinstance(model, SpecModel | PythonModel) and all(map(method_of, queries))):
             return None
         decisive = [method_of(q) for q in queries if _is_decisive(q)]
+        dependent = []
+        if isinstance(model, SpecModel) and model.errors and decisive:
+            # The search evaluates the safety properties anyway, but liveness costs extra.
+            roles = (
+                *SAFETY,
+                Role.LEMMA,
+                *(LIVENESS if model.compiled.has_suspected_errors else ()),
+            )
+            dependent = [method.name for method in model.instance.with_role(*roles)]
         python = model.python if isinstance(model, SpecModel) else model
-        checker = PythonChecker(python, [*map(method_of, queries)], decisive)
-        batch = cls(checker, seconds, begins, certify)
+        checker = PythonChecker(python, [*map(method_of, queries), *dependent], decisive)
+        batch = cls(checker, seconds, begins, certify, dependent)
         live = [name for name in map(method_of, queries) if batch._is_liveness(name)]
         if live and python.is_compiled:
             live += [name for name in map(method_of, queries) if name == NO_DEADLOCK]
@@ -331,7 +342,9 @@ class ExplicitBatch:
         if not isinstance(verdict, Exhausted):
             return Result(query, verdict, 0.0, {})
         tried = tuple(self.python.model.tried)
-        proof = by_exhaustion(verdict, tried)
+        others = {claim_name(name): self.python.verdict(name) for name in self.dependent}
+        refuted = {name: other for name, other in others.items() if isinstance(other, Refuted)}
+        proof = replace(by_exhaustion(verdict, tried), counterexamples=refuted)
         if not self.certify or query.expectation is Expectation.OPEN:
             return Result(query, proof, 0.0, {})
         about = statement(query)

@@ -462,8 +462,8 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
         opposite = {True: Expectation.HOLDS, False: Expectation.REFUTED}
         return [replace(known[n], expectation=opposite[known[n].is_sometimes]) for n in violated]
     needed = _NO_STEP_ERRORS_NEEDED if uncompiled else NO_ERRORS_NEEDED
-    if spec and spec.drops_steps_by_order:
-        needed = replace(needed, parts=(f"{needed.what} in any order of a set, sort or dict",))
+    if spec and spec.has_suspected_errors:
+        needed = replace(needed, parts=(f"{needed.what}, even for items that an early exit skips",))
 
     def condition(method: Method) -> SideCondition | None:
         if method.role is Role.SOMETIMES:

@@ -53,7 +53,7 @@ class Constants:
         self, instance: SpecInstance, strings: Sequence[str] = (), *, is_extended: bool = False
     ) -> None:
         self.instance, self.is_extended = instance, is_extended
-        self.names_members = self.drops_steps_by_order = False
+        self.names_members = self.has_suspected_errors = False
         self.written = {a.name: a.start for a in instance.attributes if a.is_constant}
         declared = [attribute.type for attribute in instance.attributes]
         declared += [type_ for method in instance.methods for _, type_ in method.parameters]

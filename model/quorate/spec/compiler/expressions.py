@@ -563,7 +563,10 @@ class Expressions(Comprehensions):
         if function in (enumerate, zip, itertools.pairwise):
             raise Refusal("a generator is evaluated lazily; write [...] around it")
         logged = len(self.execution.log)
+        guards = len(self.execution.guards)
         items = self._listed(node, may_repeat=function in functions.IGNORE_REPEATS)
+        if any(getattr(m, "function", "") in _STOP_EARLY for _, m in values.branches(callee)):
+            self.library.excuse(guards, TRUE)
         read = {a.root for a in self.execution.log[logged:] if isinstance(a, Read)}
         for _, method in values.branches(callee):
             if (
@@ -643,6 +646,8 @@ def _correction(name: str, known: list[str]) -> str:
     return f"did you mean {close[0]}?" if close else "correct the name, or declare it"
 
 
+_STOP_EARLY = ("isdisjoint", "issuperset", "issubset", "intersection", "intersection_update")
+"""The methods of a set that may not exhaust a generator."""
 REFUSED_EXPRESSIONS: Mapping[type, tuple[str, str]] = {
     ast.Lambda: ("lambda, except as the key of min or max,", "write a method or a comprehension"),
     ast.JoinedStr: ("an f-string", "use a Literal, an Enum or a tuple"),

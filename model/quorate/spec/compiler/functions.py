@@ -360,12 +360,13 @@ class Functions:
 
     def _zip(self, first: Value, /, *others: Value, strict: Value = NONE) -> Value:
         columns = [self.library.sequence(column) for column in (first, *others)]
-        length = columns[0].length
+        length, guards = columns[0].length, len(self.execution.guards)
         for column in columns[1:]:
             self.execution.fail(
                 and_(self.library.truth(strict), not_(fo.equal(column.length, length)))
             )
             length = fo.if_(fo.less(column.length, length), column.length, length)
+        self.library.excuse(guards, TRUE)  # Only the end of the loop raises that error.
         return _rows(length, columns)
 
     def _reversed(self, items: Value, /) -> Value:

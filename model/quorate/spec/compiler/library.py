@@ -132,15 +132,15 @@ class Library:
         return fo.if_(self.execution.simplified(fo.less(number, zero)), zero, number)
 
     def excuse(self, first_guard: int, condition: Term) -> None:
-        """Allow a step in spite of the latest errors, which Python's order of some items may avoid
+        """Allow a step in spite of the latest errors, which Python may skip by an early exit
         if the condition holds. They are still reported."""
         guards = self.execution.guards
-        if not self.execution.may_change_state or condition is FALSE:
+        if not (self.execution.may_change_state and guards[first_guard:]) or condition is FALSE:
             return
         if self.constants.is_extended:
             guards[first_guard:] = [or_(guard, condition) for guard in guards[first_guard:]]
         else:  # A grounded step has to be one that CPython can replay.
-            self.constants.drops_steps_by_order = True
+            self.constants.has_suspected_errors = True
 
     # Collections
 

@@ -143,9 +143,9 @@ class CompiledSpec:
         return self._compiler.uncompiled
 
     @property
-    def drops_steps_by_order(self) -> bool:
-        """Whether a step may be missing because it would raise an error in another order."""
-        return self._compiler.constants.drops_steps_by_order
+    def has_suspected_errors(self) -> bool:
+        """Whether a step may be missing because of an error that an early exit can skip."""
+        return self._compiler.constants.has_suspected_errors
 
     def parameter_symbols(self, action: str, parameters: Sequence[str]) -> list[Symbol]:
         """Return the symbols that encode these parameters of an action."""
