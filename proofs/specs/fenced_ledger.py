@@ -44,7 +44,7 @@ class FencedLedger(q.Spec):
 
     @q.action
     def deliver(self, write: Write) -> None:
-        """By the ledger. It receives a write and checks its token."""
+        """By the ledger. A write arrives, and its token is checked."""
         q.require(write in self.in_flight)
         self.in_flight.remove(write)
         if write.token >= self.fence:

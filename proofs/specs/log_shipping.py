@@ -34,12 +34,12 @@ class LogShipping(q.Spec):
 
     @q.action
     def write(self, value: Value) -> None:
-        """By the primary. It appends `value` to its log."""
+        """By the primary. `value` is appended to the log."""
         self.log.append(value)
 
     @q.action
     def ship(self, backup: Backup) -> None:
-        """By the primary. It sends `backup` the next entry, without waiting for a reply."""
+        """By the primary. The next entry is sent to `backup`, without waiting for a reply."""
         index = self.next_index[backup]
         q.require(index < len(self.log))
         self.sent.add(Ship(backup, index, self.log[index]))

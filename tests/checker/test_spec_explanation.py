@@ -288,6 +288,11 @@ def test_a_link_that_holds_one_message_is_drawn_between_lanes():
     assert explain(*run, Context("x", "it fails")).picture().count("dir=forward") == 2
 
 
+def test_a_declared_lane_wins_over_the_member_that_a_step_is_about():
+    run = played(spec("log_shipping", "LogShipping"), ("write", "value1"), ("ship", "backup1"))
+    assert [step.lane for step in events(*run)] == ["primary", "primary"]
+
+
 def test_a_wide_table_groups_columns_by_node_and_omits_unchanged_values():
     calls = ("elect", "server1", ["server1", "server2"]), ("write", "server1")
     picture = explain(*played(spec("raft_log", "RaftLog"), *calls), Context("x", "y")).picture()

@@ -62,8 +62,9 @@ def events(instance: SpecInstance, run: SpecRun) -> list[Event]:
     changed = [changes_in(instance, *pair) for pair in zip(states, run.steps, strict=False)]
     changed = _with_slots(run, changed)
     nodes = _node_sorts(instance)
+    declared = _declared_lanes(instance)
     actors = [
-        _known_lane(instance, s) or _actor(s, c, nodes)
+        _known_lane(instance, s) or ("" if s.action in declared else _actor(s, c, nodes))
         for s, c in zip(run.steps, changed, strict=True)
     ]
     others = _other_lanes(
@@ -274,17 +275,18 @@ def is_mail(change: Change) -> bool:
     return any(map(is_record, change.added + change.removed))
 
 
+def _declared_lanes(instance: SpecInstance) -> dict[str, str]:
+    matches = ((action.name, LANE.match(summary(action.function))) for action in instance.actions)
+    return {name: match[1] for name, match in matches if match}
+
+
 def _other_lanes(
     instance: SpecInstance, steps: Sequence[tuple[SpecStep, Sequence[Change]]]
 ) -> dict[str, str]:
     """The lane of each action that no member takes. Actions that change the same attribute share
     one. A docstring such as "By the server." names it. Otherwise it is named after its attributes,
     or after its action if that only moves messages."""
-    said = {
-        action.name: found[1]
-        for action in instance.actions
-        if (found := LANE.match(summary(action.function)))
-    }
+    lanes = _declared_lanes(instance)
     groups: list[tuple[set[str], set[str]]] = []
     for step, changed in steps:
         actions, names = {step.action}, {c.path[0] for c in changed if not is_mail(c)}
@@ -293,7 +295,7 @@ def _other_lanes(
             actions, names = actions | group[0], names | group[1]
         groups.append((actions, names))
     return {
-        action: next((said[name] for name in (action, *sorted(actions)) if name in said), "")
+        action: next((lanes[name] for name in (action, *sorted(actions)) if name in lanes), "")
         or ("owner of " if names else "") + ", ".join(sorted(names or actions))
         for actions, names in groups
         for action in actions
