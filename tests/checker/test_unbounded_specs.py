@@ -191,7 +191,7 @@ def test_the_certificates_of_an_endless_spec_fit_only_that_spec(tmp_path, sizes)
 def test_a_bug_that_needs_more_nodes_is_refuted(tmp_path):
     file = tmp_path / "journal.py"
     file.write_text(JOURNAL.format(sizes="(2, q.ANY)", condition="len(self.writers) < 3"))
-    checked = quorate("check", file, "--jobs", 1, "--timeout", 2)
+    checked = quorate("check", file, "--jobs", 1, "--timeout", 6)
     assert checked.returncode == 1
     assert re.search(r"REFUTED in 4 steps for \d+ Node; PROVED for 2 Node", checked.stdout)
 

@@ -103,7 +103,11 @@ class PythonChecker:
             model = self.model
             if self._walker is None:
                 self._walker = Walker(model.instance, wanted, is_compiled=model.is_compiled)
-            self._walker.walk(wanted, lambda: remaining_seconds() > 0 and not self._has_failure())
+            self._walker.walk(
+                wanted,
+                lambda: remaining_seconds() > 0 and not self._has_failure(),
+                remaining_seconds(),
+            )
 
     def walk_briefly(self, remaining_seconds: Callable[[], float]) -> None:
         def count() -> int:

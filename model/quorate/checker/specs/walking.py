@@ -44,21 +44,24 @@ class Walker:
         self.count = 0
         self.refusal = ""
 
-    def walk(self, wanted: Collection[str], may_go_on: Callable[[], bool]) -> None:
-        """Take further walks, and keep a shortened trace for each wanted name that they show."""
+    def walk(
+        self, wanted: Collection[str], may_go_on: Callable[[], bool], seconds: float = _LONGEST_WALK
+    ) -> None:
+        """Take further walks, and keep a shortened trace for each wanted name that they show.
+        No single walk takes much longer than `seconds`."""
         open_names = {*wanted} - self.found.keys()
         try:
             with self._walks.guarded():
                 while open_names and self._starts and not self.refusal and may_go_on():
-                    open_names -= self._walk_once(open_names)
+                    open_names -= self._walk_once(open_names, min(seconds, _LONGEST_WALK))
         except InputError as error:
             self.refusal = f"{error.place.relative()}: {error.reason}"
         except RecursionError:
             self.refusal = TOO_DEEP
 
-    def _walk_once(self, wanted: set[str]) -> set[str]:
+    def _walk_once(self, wanted: set[str], seconds: float) -> set[str]:
         start, length = self._random.randrange(len(self._starts)), self._random.choice(_LENGTHS)
-        walk = self._walks.take(self._starts[start], length, wanted, self._random, _LONGEST_WALK)
+        walk = self._walks.take(self._starts[start], length, wanted, self._random, seconds)
         self.count += 1
         if self.count % _BETWEEN_ANNOUNCEMENTS == 0:
             announce(f"{ENGINE}, {self.count:,} random walks")
