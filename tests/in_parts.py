@@ -20,6 +20,7 @@ TESTS = Path(__file__).parent
 
 FILES_IN_A_PART = 20
 COSTLIEST = 20
+LAST_LINES = 6
 
 
 def parts():
@@ -32,7 +33,7 @@ def parts():
 
 
 def run_part(files, options):
-    """Return whether the tests passed, and their JUnit suites."""
+    """Return the finished process and its JUnit suites."""
     with tempfile.TemporaryDirectory() as scratch:
         report = Path(scratch, "report.xml")
         done = subprocess.run(
@@ -45,9 +46,12 @@ def run_part(files, options):
         )
         # A test that times out ends its process before the report is written.
         suites = [*ElementTree.parse(report).getroot()] if report.exists() else []
-    first, last = (path.relative_to(TESTS) for path in (files[0], files[-1]))
-    print(f"{first} to {last}: exit code {done.returncode}\n{done.stdout}", flush=True)
-    return done.returncode == 0, suites
+    print(f"{part_name(files)}: exit code {done.returncode}\n{done.stdout}", flush=True)
+    return done, suites
+
+
+def part_name(files):
+    return f"{files[0].relative_to(TESTS)} to {files[-1].relative_to(TESTS)}"
 
 
 def main(report, *options):
@@ -62,7 +66,12 @@ def main(report, *options):
     cases = sorted(merged.iter("testcase"), key=lambda case: -float(case.get("time", 0)))
     for case in cases[:COSTLIEST]:
         print(f"{float(case.get('time', 0)):7.1f} s  {case.get('classname')}::{case.get('name')}")
-    failures = sum(not has_passed for has_passed, _ in outcomes)
+    failures = 0
+    for files, (done, _) in zip(parts(), outcomes, strict=True):
+        if done.returncode:
+            failures += 1
+            # The part's own output may be thousands of lines above, or cut from the log.
+            print(f"{part_name(files)} failed:", *done.stdout.splitlines()[-LAST_LINES:], sep="\n")
     print(f"{len(cases)} tests in {len(outcomes)} parts, of which {failures} failed")
     return 1 if failures else 0
 
