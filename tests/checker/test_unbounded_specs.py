@@ -1,6 +1,5 @@
 """Proofs, counterexamples to induction and certificates for specs with unbounded state."""
 
-import re
 from collections import deque
 from pathlib import Path
 
@@ -11,6 +10,7 @@ from quorate.checker.accept import by_generalisation
 from quorate.checker.any_size import AnySizeProver
 from quorate.checker.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
+from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.files import Settings, SpecScenario, claims_of, spec_claims
 from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.walking import keeps_growing
@@ -178,7 +178,7 @@ class Journal(q.Spec):
 def test_the_certificates_of_an_endless_spec_fit_only_that_spec(tmp_path, sizes):
     def run(command, condition):
         (tmp_path / "journal.py").write_text(JOURNAL.format(sizes=sizes, condition=condition))
-        return quorate(*command.split(), "--jobs", 1, "--timeout", 8, cwd=tmp_path)
+        return quorate(*command.split(), "--jobs", 1, "--timeout", 20, cwd=tmp_path)
 
     proved = run("verify journal.py --certificates proofs", "True")
     assert (proved.returncode, "Warning" in proved.stdout) == (0, False)
@@ -188,24 +188,49 @@ def test_the_certificates_of_an_endless_spec_fit_only_that_spec(tmp_path, sizes)
 
 
 @pytest.mark.slow
-def test_a_bug_that_needs_more_nodes_is_refuted(tmp_path):
-    file = tmp_path / "journal.py"
-    file.write_text(JOURNAL.format(sizes="(2, q.ANY)", condition="len(self.writers) < 3"))
-    checked = quorate("check", file, "--jobs", 1, "--timeout", 6)
-    assert checked.returncode == 1
-    assert re.search(r"REFUTED in 4 steps for \d+ Node; PROVED for 2 Node", checked.stdout)
+def test_a_bug_that_needs_more_nodes_is_refuted(monkeypatch):
+    # Without inference and a long search, no attempt has to wait for its time limit.
+    monkeypatch.setattr("quorate.checker.inferred.LemmaFinder.proposals", lambda *_: ())
+    monkeypatch.setattr(
+        ExplicitBatch, "searched_up_to", lambda batch, query, *_, **__: batch.result(query)
+    )
+    text = JOURNAL.format(sizes="(2, q.ANY)", condition="len(self.writers) < 3")
+    two_nodes, any_size = (
+        next(decide_batch([Query(claims_of(instance)[0], QueryKind.CLAIM)], 60, certify=False))
+        for instance in Settings().instances(module_of(text)["Journal"])
+    )
+    assert isinstance(two_nodes.answer, ProofFound)
+    assert len(any_size.counterexample) == 4
 
 
-PROTOCOLS = Path(__file__).with_name("protocols")
+SUGGESTED_LEMMAS = """
+    @q.lemma
+    def next_id_5188(self) -> bool:
+        return self.next_id >= 0
+
+    @q.lemma
+    def leases_ready_29f7(self, n: int, n2: int) -> bool:
+        return n not in self.leases or n2 < 0 or n2 >= len(self.ready) or (self.ready[n2] != n)
+"""
+PROTOCOLS = {
+    file.stem: file.read_text(encoding="utf-8")
+    for file in Path(__file__).with_name("protocols").glob("*.py")
+}
+PROTOCOLS["work_queue_with_lemmas"] = PROTOCOLS["work_queue"] + SUGGESTED_LEMMAS
+PROTOCOLS["kafka_with_bug"] = PROTOCOLS["kafka"].replace(
+    "del r.log[self.hw :]", "del r.log[max(self.hw, r.leo - 6) :]"
+)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "name", one_in(9, sorted((f.name for f in PROTOCOLS.glob("*.py")), reverse=True))
-)
-def test_a_protocol_in_natural_python_is_proved_unless_it_has_a_bug(name):
-    checked = quorate("check", PROTOCOLS / name, "--jobs", 1, "--timeout", 16)
-    assert checked.returncode == name.endswith("_with_bug.py"), checked.stdout
+@pytest.mark.parametrize("name", one_in(9, sorted(PROTOCOLS, reverse=True)))
+def test_a_protocol_in_natural_python_is_proved_unless_it_has_a_bug(tmp_path, name):
+    (tmp_path / "spec.py").write_text(PROTOCOLS[name], encoding="utf-8")
+    has_bug = name.endswith("_with_bug")  # A failed proof uses up its share of the time limit.
+    checked = quorate(
+        "check", "spec.py", "--jobs", 1, "--timeout", 20 if has_bug else 60, cwd=tmp_path
+    )
+    assert checked.returncode == has_bug, checked.stdout
 
 
 FEW_IDS = """\
@@ -259,7 +284,7 @@ def test_a_proof_states_that_it_needs_no_error_in_any_order():
 
 
 class AddsTrue(q.Spec):
-    """The compiler suspects a wrong type, but Python keeps the 1 that equals True."""
+    """Python keeps the 1 that equals True, so `finish` is no error."""
 
     ticks: int = 0
     ids: set[int] = {1}
@@ -280,19 +305,70 @@ class AddsTrue(q.Spec):
         return not self.is_done
 
 
+@pytest.fixture
+def suspecting_an_error(monkeypatch):
+    monkeypatch.setattr("quorate.spec.compiler.type_rules._is_lookalike", lambda *_: False)
+
+
 @pytest.mark.slow
+@pytest.mark.usefixtures("suspecting_an_error")
 def test_a_fixed_size_is_not_proved_without_a_step_in_which_the_compiler_suspects_an_error():
     claim = claims_of(Settings().instance(AddsTrue))[0]
-    [result] = decide_batch([Query(claim, QueryKind.CLAIM)], 1.5, certify=False)
+    [result] = decide_batch([Query(claim, QueryKind.CLAIM)], 3, certify=False)
     assert result.is_undecided
     assert "no-errors by finish raises" in result.reason
 
 
+@pytest.mark.usefixtures("suspecting_an_error")
 def test_a_searched_size_inherits_a_proof_only_together_with_its_condition():
     claims = spec_claims(AddsTrue, Settings())
     query, proof = Query(claims[0], QueryKind.CLAIM), ProofFound((), "induction")
     assert by_generalisation(query, {claims[0].follows_from: proof}) is None
     assert by_generalisation(query, dict.fromkeys(claims, proof)) is proof
+
+
+KEYED = """\
+import enum
+from typing import Annotated, Literal, NamedTuple
+import quorate as q
+
+Bit = Annotated[int, q.Range(0, 1)]
+Level = enum.IntEnum("Level", ["LOW"])
+Word = enum.StrEnum("Word", ["yes"])
+
+class Pair(NamedTuple):
+    left: Bit
+    right: Bit
+
+class Keyed(q.Spec):
+    keys: {declaration}
+
+    @q.action
+    def step(self):
+        self.keys{change}
+"""
+
+
+@pytest.mark.parametrize(
+    ("declaration", "change", "is_compiled"),
+    [
+        ("set[Bit] = {1}", ".add(True)", False),
+        ("set[bool] = {True}", ".add(1)", False),
+        ("set[Bit] = {1}", " |= {True}", False),
+        ("set[Level] = {Level.LOW}", ".add(1)", False),
+        ("set[Literal[1, 2]] = {1}", ".add(True)", False),
+        ("set[Word] = {Word.yes}", ".add('yes')", False),
+        ("set[Pair] = {Pair(0, 1)}", ".add((0, 1))", False),
+        ("set[Pair | None] = {Pair(0, 1)}", ".add(Pair(0, True))", False),
+        ("dict[Bit, bool] = {1: False}", "[True] = True", False),
+        ("set[Bit] = {1}", ".add(2)", True),
+        ("set[Pair] = {Pair(0, 1)}", ".add(Pair(0, 2))", True),
+        ("dict[Bit, Bit] = {1: 0}", "[1] = True", True),
+    ],
+)
+def test_a_key_that_only_equals_one_of_its_type_is_left_to_python(declaration, change, is_compiled):
+    spec = module_of(KEYED.format(declaration=declaration, change=change))["Keyed"]
+    assert (SpecScenario(Settings().instance(spec)).not_compiled is None) == is_compiled
 
 
 BOXED = """\

@@ -379,6 +379,27 @@ class EarlyExit(q.Spec):
 """
 
 
-@pytest.mark.slow
-def test_a_step_with_an_error_that_python_never_reaches_still_counts(run):
-    assert lines(run(EARLY_EXIT, "--timeout", 8))[1] == "agrees REFUTED in 1501 steps"
+UNCOMPILED_PROPERTY = """
+    @q.sometimes
+    def has_started(self):
+        return (lambda: self.ticks)() == 1
+"""
+
+
+@pytest.mark.parametrize(
+    "spec",
+    [EARLY_EXIT, EARLY_EXIT + UNCOMPILED_PROPERTY],
+    ids=["compiled", "partly compiled"],
+)
+def test_a_step_with_an_error_that_python_never_reaches_still_counts(run, spec):
+    assert lines(run(spec, "--timeout", 8))[1] == "agrees REFUTED in 1501 steps"
+
+
+def test_recheck_rejects_a_proof_that_the_search_for_errors_contradicts(run, tmp_path, monkeypatch):
+    with monkeypatch.context() as patch:  # Earlier releases wrote such certificates.
+        patch.setattr("quorate.checker.completion._without_contradictions", list)
+        written = run(EARLY_EXIT, "--certificates", "proofs", "--timeout", 3, command="verify")
+    assert written.returncode == 0, written.stdout
+    rechecked = quorate("recheck", "proofs", "--against", "spec.py", cwd=tmp_path)
+    assert rechecked.returncode == 1
+    assert "contradicts the certificate" in " ".join(rechecked.stdout.split())

@@ -228,6 +228,16 @@ class Claims:
                     return self._key(query), python, asked.method
         return self._why_unmatched(statement)
 
+    def relying_on(self, key: Key) -> Iterator[tuple[Key, str]]:
+        """Yield the queries, with their methods, that the search for this query must also check."""
+        title, place = key
+        searched = self._queries[title][place]
+        if method_of(searched) == NO_ERRORS and isinstance(model := searched.model(), SpecModel):
+            for claim in (c for c in self.usual if c.subject == searched.claim.subject):
+                query = Query(claim, QueryKind.CLAIM)
+                if method_of(query) in model.relying_on_no_errors:
+                    yield self._key(query), method_of(query)
+
     def why_vacuous(self, statement: Statement, seconds: float) -> str:
         """Return the reason why a valid proof of this statement is no pass, if there is one."""
         then = json_text(statement.scenario)

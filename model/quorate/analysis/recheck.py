@@ -37,7 +37,7 @@ from quorate.evidence.certificates.rebuild import Folder
 from quorate.evidence.certificates.solvers import recheck as ask_solver
 from quorate.evidence.certificates.solvers import solvers
 from quorate.evidence.certificates.texts import file_sha256
-from quorate.evidence.plain_search import PlainSearch
+from quorate.evidence.plain_search import CONTRADICTED, PlainSearch
 from quorate.spec.order import order_doubt
 from quorate.workers.pool import NoResult, map_unordered
 
@@ -143,12 +143,14 @@ def _confirmations(directory: Path, against: Against, limits: Limits) -> list[Co
     _claims(against)
     checked = _checked(contents.manifests, against, limits)
     changed = {wrong.path for wrong in contents.wrong}
-    checked = [
-        replace(certificate, objections=certificate.objections or (_CHANGED,))
-        if certificate.files & changed
-        else certificate
-        for certificate in checked
-    ]
+    refuted = {key for certificate in checked for key in certificate.refuted}
+
+    def objections(certificate: Rebuilt) -> tuple[str, ...]:
+        if certificate.files & changed:
+            return (_CHANGED,)
+        return (CONTRADICTED,) if certificate.covered & refuted else ()
+
+    checked = [replace(c, objections=c.objections or objections(c)) for c in checked]
     checked += (_of_first_format(path, against) for path in contents.of_first_format)
     answers = _answers(checked, limits)
     results = [
@@ -294,6 +296,8 @@ def _repeated(
     search = _plain_search(python)
     try:
         search.check(method, seconds)
+        others = _claims(against).relying_on(key)
+        about = replace(about, refuted=frozenset(k for k, other in others if search.finds(other)))
     except EvidenceError as error:
         return replace(about, objections=(str(error),))
     except TimeoutError:

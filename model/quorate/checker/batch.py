@@ -28,6 +28,7 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.size_search import SizeSearch
+from quorate.checker.specs.ungrounded_batch import UngroundedBatch
 from quorate.checker.trimming import trimmed
 from quorate.engines import random_walks
 from quorate.errors import EvidenceError, FatalInputError
@@ -123,24 +124,25 @@ def decide_batch(
         partial(AnySizeProver, remaining_seconds=clock.remaining, suggested=discharged.cores)
     )
 
-    def prove_in(query: Query, ungrounded: AnySizeModel, limit: float) -> Result:
+    def prove_in(query: Query, first_order: AnySizeModel, limit: float) -> Result:
         clock.seconds = limit
         hint = Hint(hints, query) if hints else None
-        return _for_any_size(prover_of(ungrounded), query, clock, hint, certify=certify)
+        return _for_any_size(prover_of(first_order), query, clock, hint, certify=certify)
 
-    bounds = sizes = None
+    bounds = sizes = ungrounded = None
     if isinstance(model, AnySizeSpecModel):
         sizes = SizeSearch(model, queries, seconds, built)
     if isinstance(scenario := queries[0].claim.scenario, SpecScenario):
         bounds = Bounds(scenario, queries, explicit, decide_other, seconds, built)
+        ungrounded = UngroundedBatch(scenario, explicit, prove_in) if explicit else None
     for query in queries:
         hint = Hint(hints, query) if hints else None
         if isinstance(checker, AnySizeProver):
             prove = partial(_for_any_size, checker, query, clock, hint, certify=certify)
             result = sizes.decide(query, prove) if sizes else prove()
         elif checker is None:
-            assert explicit is not None
-            result = explicit.decide_ungrounded(query, prove_in)
+            assert ungrounded is not None
+            result = ungrounded.decide(query)
         else:
             symbolic = partial(
                 _symbolic,

@@ -16,6 +16,8 @@ from quorate.spec.language import LIVENESS, Role
 from quorate.spec.liveness import Edge, StateGraph, fair_lasso, unstable_lasso
 from quorate.spec.types import exact
 
+CONTRADICTED = "running the spec in Python finds a trace that contradicts the certificate"
+
 
 class PlainSearch:
     """A search of a spec's states by plain Python calls. With `keeps_order`, states whose dicts
@@ -84,13 +86,13 @@ class PlainSearch:
         elif name == NO_DEADLOCK:
             is_found = any(spec_replay.is_deadlock(self._python, s) for s in self._in_time(states))
         else:
-            is_found = self._is_found({m.name: m for m in self._python.instance.methods}[name])
+            is_found = self.finds(name)
         if is_found:
-            raise EvidenceError(
-                "running the spec in Python finds a trace that contradicts the certificate"
-            )
+            raise EvidenceError(CONTRADICTED)
 
-    def _is_found(self, method: Method) -> bool:
+    def finds(self, name: str) -> bool:
+        """Whether a run refutes or reaches this method. The last `check` sets the time limit."""
+        method = {m.name: m for m in self._python.instance.methods}[name]
         states, edges = self._graph
         if method.role in (Role.ACTION, Role.FAULT):
             return any(edge.action is method for own in edges for edge in own)

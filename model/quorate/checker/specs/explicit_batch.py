@@ -7,8 +7,7 @@ start, because their proofs have lemmas and certificates for other solvers.
 import math
 import time
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field, replace
-from functools import cached_property, partial
+from dataclasses import dataclass, replace
 
 from quorate.checker.accept import by_exhaustion, for_any_size
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
@@ -18,7 +17,7 @@ from quorate.checker.inferred import Safety
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import MODEL, Result
-from quorate.checker.specs.claims import PropertyOf, claim_name, spec_claim
+from quorate.checker.specs.claims import PropertyOf, claim_name
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.induction_report import describe
@@ -30,7 +29,7 @@ from quorate.engines.spec_search.search import ENGINE
 from quorate.errors import InputError
 from quorate.evidence.certificates.making import search_certificate
 from quorate.spec.compiler import CompiledSpec
-from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, SAFETY
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
 from quorate.spec.language import ANY, LIVENESS, Role
 from quorate.system import ActionKind, Refuted, Unknown
 from quorate.system.cpu_time import countdown
@@ -54,9 +53,6 @@ SHARE = 1 / 2
 CHECKING, WARNING, SHORTENING = 500, 5000, 20_000
 """The calls of a search that checks a proof, that looks for a deadlock to warn of, and
 that looks for a shorter run."""
-_BEFORE_INVARIANTS = 25_000
-"""The calls of a search after which it is worth asking whether the state grows without end."""
-_Prover = Callable[[Query, AnySizeModel, float], Result]
 
 
 @dataclass
@@ -74,7 +70,6 @@ class ExplicitBatch:
     """The seconds that the search has been given, for all queries together."""
     _has_walked: bool = False
     _any_size: AnySizeProver | None = None
-    _error_proofs: dict[AnySizeModel, Result] = field(default_factory=dict)
     _liveness: "ExplicitBatch | None" = None
     """A search that skips the safety properties, which the symbolic engines usually prove."""
 
@@ -97,16 +92,11 @@ class ExplicitBatch:
             return None
         decisive = [method_of(q) for q in queries if _is_decisive(q)]
         dependent = []
-        if isinstance(model, SpecModel) and model.errors and decisive:
-            # The search evaluates the safety properties anyway, but liveness costs extra.
-            roles = (
-                *SAFETY,
-                Role.LEMMA,
-                *(LIVENESS if model.compiled.has_suspected_errors else ()),
-            )
-            dependent = [method.name for method in model.instance.with_role(*roles)]
+        if isinstance(model, SpecModel) and NO_ERRORS in decisive:
+            dependent = model.relying_on_no_errors
+        wanted = [*dict.fromkeys((*map(method_of, queries), *dependent))]
         python = model.python if isinstance(model, SpecModel) else model
-        checker = PythonChecker(python, [*map(method_of, queries), *dependent], decisive)
+        checker = PythonChecker(python, wanted, decisive)
         batch = cls(checker, seconds, begins, certify, dependent)
         live = [name for name in map(method_of, queries) if batch._is_liveness(name)]
         if live and python.is_compiled:
@@ -130,76 +120,7 @@ class ExplicitBatch:
         if is_open(result) and isinstance(model := query.model(), SpecModel):
             self.begins()
             result = with_failed_step(result, model.compiled, model.grounding.sizes, self.seconds)
-        return _finished(result, started)
-
-    def decide_ungrounded(self, query: Query, prove: _Prover) -> Result:
-        """Decide a query about a spec that runs in CPython, by a search or else by invariants.
-
-        The search gets all its time first, unless the state seems to grow without end.
-        """
-        started = time.monotonic()
-        return _finished(self._decided_ungrounded(query, prove), started)
-
-    def _decided_ungrounded(self, query: Query, prove: _Prover) -> Result:
-        scenario, proof = query.claim.scenario, None
-        assert isinstance(scenario, SpecScenario)
-
-        by_invariants = partial(self._by_invariants, query, prove)
-        if self._seems_endless and self.python.has_run_out:
-            if not (result := self._result(query)).is_undecided:
-                return result
-            proof = by_invariants(scenario.general_model or scenario.ungrounded_model, SHARE)
-            if proof and not proof.is_undecided:
-                return proof
-            if query.claim.is_warning and (spec := scenario.ungrounded_model.whole_spec):
-                return _without_deadlock(query, spec, scenario.ungrounded_model.fixed) or result
-            if query.expectation is Expectation.OPEN:  # A warning is not worth the whole search.
-                return result
-        result = self._searched_up_to(query, self.seconds, walks=True)
-        if not (is_open(result) and self.python.has_run_out):
-            return result
-        if proof is None or scenario.general_model:
-            proof = by_invariants(scenario.ungrounded_model, SHARE / 2)
-        return self._combined(result, proof, scenario.ungrounded_model) if proof else result
-
-    @cached_property
-    def _seems_endless(self) -> bool:
-        if self.python.model.instance.spec.__violates__:
-            return False
-        self.begins()
-        self.python.search(countdown(self.seconds / 16), _BEFORE_INVARIANTS)
-        return self.python.seems_endless()
-
-    def _by_invariants(
-        self, query: Query, prove: _Prover, model: AnySizeSpecModel, share: float
-    ) -> Result | None:
-        if not model.can_prove(method_of(query)):
-            return None
-        self.begins()
-        result = prove(query, model, share * self.seconds)
-        if result.is_undecided or method_of(query) == NO_ERRORS:
-            return result
-        # The system lacks each step in which the compiler suspects an error. A search that finds no
-        # error in CPython would not show that no such step exists.
-        if model not in self._error_proofs:
-            self.begins()
-            assert isinstance(query.claim.scenario, SpecScenario)
-            no_errors = Query(spec_claim(query.claim.scenario, NO_ERRORS), QueryKind.CLAIM)
-            self._error_proofs[model] = prove(no_errors, model, share * self.seconds)
-        errors = self._error_proofs[model]
-        return Result(query, errors.answer, 0.0, {}) if errors.is_undecided else result
-
-    def _combined(self, searched: Result, proof: Result, model: AnySizeSpecModel) -> Result:
-        """Return the proof, or else say why both the search and the proof have failed."""
-        if not proof.is_undecided:
-            return proof
-        if model.whole_spec is None:
-            return searched
-        self.begins()
-        answer = Unknown(f"{searched.reason}. In addition, {proof.reason}", ENGINE)
-        return with_failed_step(
-            replace(searched, answer=answer), model.whole_spec, model.fixed, self.seconds
-        )
+        return finished(result, started)
 
     def _decided(self, query: Query, symbolic: Callable[[float], Result]) -> Result:
         model, live = query.model(), self._liveness
@@ -208,12 +129,12 @@ class ExplicitBatch:
         if live and is_shared and live._searched_for >= self._searched_for:
             return live._decided(query, symbolic)
         if isinstance(model, SpecModel) and model.not_compiled(method_of(query)):
-            return self._searched_up_to(query, self.seconds, walks=True)
+            return self.searched_up_to(query, self.seconds, walks=True)
         if method_of(query) == NO_DEADLOCK:
             if query.claim.is_warning:
                 return self._deadlock_warning(query)
-            return self._searched_up_to(query, self.seconds, walks=True)
-        if self._searched_for and not self.certify and _is_exact(known := self._result(query)):
+            return self.searched_up_to(query, self.seconds, walks=True)
+        if self._searched_for and not self.certify and _is_exact(known := self.result(query)):
             return known
         for result in self._turns(query, symbolic):
             if not result.is_undecided or result.answer.engine == MODEL:
@@ -237,17 +158,17 @@ class ExplicitBatch:
         turns = [turn for turn in planned if 3 * turn[0] < self.seconds and takes_turns]
         general = _for_any_size(query)
         if has_processes and method_of(query) != NO_ERRORS:
-            yield from filter(_is_exact, [self._searched_up_to(query, min(_FOR_PROCESSES, most))])
+            yield from filter(_is_exact, [self.searched_up_to(query, min(_FOR_PROCESSES, most))])
         for symbolic_seconds, search_seconds in turns:
             self.begins()
             yield symbolic(symbolic_seconds)
             if general:
-                yield from filter(_is_exact, [self._searched_up_to(query, _BEFORE_ANY_SIZE)])
+                yield from filter(_is_exact, [self.searched_up_to(query, _BEFORE_ANY_SIZE)])
                 yield self._proved_for_any_size(query, general)
                 general = None
             if search_seconds == math.inf:
                 yield from self._in_few_rounds(query)
-            searched = self._searched_up_to(query, min(search_seconds, most))
+            searched = self.searched_up_to(query, min(search_seconds, most))
             # A proof for only some ints should not take the place of a quick proof for all.
             if _is_exact(searched) or search_seconds == math.inf:
                 yield searched
@@ -255,7 +176,7 @@ class ExplicitBatch:
         yield (result := symbolic(self.seconds))
         if len(turns) < len(planned):
             yield from self._in_few_rounds(query)
-        yield self._searched_up_to(query, most)
+        yield self.searched_up_to(query, most)
         if general:
             yield self._proved_for_any_size(query, general)
         yield self._walked(query)
@@ -268,7 +189,7 @@ class ExplicitBatch:
             self.begins()
             self.python.walk(countdown(WALKING_SHARE * self.seconds))
             self.begins()
-        return self._result(query)
+        return self.result(query)
 
     def _in_few_rounds(self, query: Query) -> Iterator[Result]:
         """Searches for a counterexample with only a few rounds. Large quorums make counterexamples
@@ -293,7 +214,7 @@ class ExplicitBatch:
         result, model = self._searched(query, self.seconds, WARNING), query.model()
         if not result.is_undecided or not isinstance(model, SpecModel):
             return result
-        return _without_deadlock(query, model.compiled, model.grounding.sizes) or result
+        return without_deadlock(query, model.compiled, model.grounding.sizes) or result
 
     def _compared(self, query: Query, result: Result) -> Result:
         """A proof about what the compiler has made must not contradict a brief search, which would
@@ -322,10 +243,10 @@ class ExplicitBatch:
                 )
         return result
 
-    def _searched_up_to(self, query: Query, seconds: float, *, walks: bool = False) -> Result:
+    def searched_up_to(self, query: Query, seconds: float, *, walks: bool = False) -> Result:
         """Continue the one search for all queries until it has had `seconds` in total."""
         if seconds <= self._searched_for:
-            return self._result(query)
+            return self.result(query)
         more, self._searched_for = seconds - self._searched_for, seconds
         return self._searched(query, more, walks=walks)
 
@@ -335,14 +256,17 @@ class ExplicitBatch:
         self.begins()
         self.python.search(countdown(seconds), most_calls, walks=walks)
         self.begins()
-        return self._result(query)
+        return self.result(query)
 
-    def _result(self, query: Query) -> Result:
+    def result(self, query: Query) -> Result:
         verdict = self.python.verdict(method_of(query))
         if not isinstance(verdict, Exhausted):
             return Result(query, verdict, 0.0, {})
         tried = tuple(self.python.model.tried)
-        others = {claim_name(name): self.python.verdict(name) for name in self.dependent}
+        dependent = self.dependent if method_of(query) == NO_ERRORS else ()
+        others = {claim_name(name): self.python.verdict(name) for name in dependent}
+        if undecided := [other for other in others.values() if isinstance(other, Unknown)]:
+            return Result(query, undecided[0], 0.0, {})
         refuted = {name: other for name, other in others.items() if isinstance(other, Refuted)}
         proof = replace(by_exhaustion(verdict, tried), counterexamples=refuted)
         if not self.certify or query.expectation is Expectation.OPEN:
@@ -353,13 +277,13 @@ class ExplicitBatch:
         return Result(query, proof, 0.0, files)
 
 
-def _finished(result: Result, started: float) -> Result:
+def finished(result: Result, started: float) -> Result:
     if isinstance(result.answer, Refuted) and not result.answer.trace.steps:
         result = replace(result, answer=replace(result.answer, shortest=True))
     return replace(result, seconds=time.monotonic() - started)
 
 
-def _without_deadlock(query: Query, spec: CompiledSpec, sizes: Sizes) -> Result | None:
+def without_deadlock(query: Query, spec: CompiledSpec, sizes: Sizes) -> Result | None:
     """Try to prove from the lemmas that some action is always enabled."""
     guards = []
     for action in (a for a in spec.system.actions if a.kind is not ActionKind.FAULT):

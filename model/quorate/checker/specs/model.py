@@ -27,10 +27,10 @@ from quorate.spec.compiler import (
     compile_spec,
 )
 from quorate.spec.compiler.slicing import Slice, compile_slice
-from quorate.spec.debugger import NO_ERRORS, TRIGGER
+from quorate.spec.debugger import NO_ERRORS, SAFETY, TRIGGER
 from quorate.spec.instance import Method, SpecInstance, place_of, place_of_member
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
-from quorate.spec.language import FairGroup
+from quorate.spec.language import LIVENESS, FairGroup, Role
 from quorate.spec.types import SortType
 from quorate.system import (
     ActionKind,
@@ -136,6 +136,18 @@ class SpecModel:
         is_compiled = not self.compiled.uncompiled
         is_symmetric = is_compiled and not self.compiled.names_members
         return PythonModel(self.instance, is_compiled=is_compiled, is_symmetric=is_symmetric)
+
+    @property
+    def relying_on_no_errors(self) -> list[str]:
+        """The properties that a search must also decide if it proves no-errors in CPython.
+
+        The compiled system lacks each step in which the compiler suspects an error, and such a
+        search does not show that no step is lacking. Liveness costs extra, so it is searched only
+        if the compiler has reported a suspicion.
+        """
+        roles = (*SAFETY, Role.LEMMA, *(LIVENESS if self.compiled.has_suspected_errors else ()))
+        methods = self.instance.with_role(*roles) if self.compiled.errors else ()
+        return [method.name for method in methods]
 
     def not_compiled(self, name: str) -> NotCompiled | None:
         """Return the reason why only the explicit search can decide a property, if there is one."""

@@ -71,8 +71,8 @@ class SizeSearch:
         assert model.spec is not None
         if model.slice:
             # Running the whole spec also checks that the slice has lost none of its first steps.
-            remaining = countdown(self._seconds / 8)
             for row in map(self._row, SMALL_SIZES):
+                remaining = countdown(self._seconds / 8 / len(SMALL_SIZES))
                 if found := self._searched(method, row, remaining, _BRIEFLY):
                     return self._refuted(query, row, found)
             # If another claim needs the longer search, then this one gets its benefit too.

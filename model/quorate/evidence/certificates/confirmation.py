@@ -63,6 +63,8 @@ class Rebuilt:
     """The obligations of its lemmas under the current rules, with their texts, if rules differ."""
     vacuous: str = ""
     """Why its liveness proof is no pass, even if the obligations hold."""
+    refuted: frozenset[Key] = frozenset()
+    """The other queries that were refuted when its search was repeated."""
 
     @property
     def to_ask(self) -> tuple[Listed, ...]:

@@ -117,7 +117,7 @@ class Comprehensions(ABC):
                 rows = itertools.permutations(map(iteration.element, case.item.items))
                 decides = [_has_any(cases_in(Product(tuple, (Product(tuple, r),)))) for r in rows]
                 self.execution.fail(and_(or_(*decides), not_(and_(*decides))))
-            self.library.excuse(guards, TRUE)
+            self.library.allow_early_exit(guards, TRUE)
             if self.execution.may_change_state:
                 some_order_counts = self.execution.new_pick(fo.Truth())
                 yield case.only_if(and_(decides[0], or_(some_order_counts, and_(*decides[1:]))))
@@ -172,7 +172,7 @@ class Comprehensions(ABC):
                 cases += cases_for(level, case, item, reached)
             has_order = iteration.ordered or iteration.span
             if stops and not has_order and execution.guards[guards:]:
-                self.library.excuse(guards, _has_any(cases))
+                self.library.allow_early_exit(guards, _has_any(cases))
             return [case for case in cases if case.condition is not FALSE]
 
         def filtered(level: int) -> list[Case]:

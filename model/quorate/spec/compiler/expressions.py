@@ -566,7 +566,7 @@ class Expressions(Comprehensions):
         guards = len(self.execution.guards)
         items = self._listed(node, may_repeat=function in functions.IGNORE_REPEATS)
         if any(getattr(m, "function", "") in _STOP_EARLY for _, m in values.branches(callee)):
-            self.library.excuse(guards, TRUE)
+            self.library.allow_early_exit(guards, TRUE)
         read = {a.root for a in self.execution.log[logged:] if isinstance(a, Read)}
         for _, method in values.branches(callee):
             if (

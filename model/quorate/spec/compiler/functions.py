@@ -366,7 +366,7 @@ class Functions:
                 and_(self.library.truth(strict), not_(fo.equal(column.length, length)))
             )
             length = fo.if_(fo.less(column.length, length), column.length, length)
-        self.library.excuse(guards, TRUE)  # Only the end of the loop raises that error.
+        self.library.allow_early_exit(guards, TRUE)  # Only the end of the loop raises that error.
         return _rows(length, columns)
 
     def _reversed(self, items: Value, /) -> Value:

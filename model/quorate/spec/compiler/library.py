@@ -131,7 +131,7 @@ class Library:
         zero = fo.number(0)
         return fo.if_(self.execution.simplified(fo.less(number, zero)), zero, number)
 
-    def excuse(self, first_guard: int, condition: Term) -> None:
+    def allow_early_exit(self, first_guard: int, condition: Term) -> None:
         """Allow a step in spite of the latest errors, which Python may skip by an early exit
         if the condition holds. They are still reported."""
         guards = self.execution.guards

@@ -377,7 +377,7 @@ class Statements(Expressions):
             else:
                 guards = len(execution.guards)
                 loop.run(execution, partial(body, iteration))
-                self.library.excuse(guards, self._is_set(ends))
+                self.library.allow_early_exit(guards, self._is_set(ends))
                 if any(is_a(option, Iterator) for _, option in values.branches(iterable)):
                     _check_unchanged(iterable, read, execution.log[logged:])
         execution.branch(not_(self._is_set(ends)), partial(self._block, node.orelse))

@@ -254,7 +254,7 @@ def _option_has_type(value: Value, type_: Type) -> Term:
             if is_mutable(type_) and issubclass(cls, expected):
                 raise Refusal(f"{cls.__name__} is a subclass; store a {expected.__name__} instead")
         case Container(cls), SetType(item, frozen) if cls is (frozenset if frozen else set):
-            return values.for_all(value, lambda member: has_type(member, item))
+            return values.for_all(value, lambda member: _key_has_type(member, item))
         case ListValue(cls, length), ListType(_, item, longest) if cls is type_.cls:
             typed = values.for_all(values.as_container(value), lambda part: has_type(part, item))
             return and_(logic.within(length, fo.Numbers(None, longest)), typed)
@@ -267,13 +267,52 @@ def _option_has_type(value: Value, type_: Type) -> Term:
         case Container(cls, cases), DictType(key, item) if cls is dict:
             conditions = []
             for position, case in enumerate(cases):
-                fits = and_(has_type(case.item, key), has_type(case.value, item))
+                fits = and_(_key_has_type(case.item, key), has_type(case.value, item))
                 if fits is not TRUE:
                     replaced = values.contains(value.with_cases(cases[position + 1 :]), case.item)
                     holds = or_(not_(case.condition), replaced, fits)
                     conditions.append(logic.forall(case.variables, holds))
             return and_(*conditions)
     return FALSE
+
+
+def _key_has_type(key: Value, type_: Type) -> Term:
+    """A set or dict keeps the key that it has, so adding True where 1 is present is no error."""
+    fits = has_type(key, type_)
+    if fits is not TRUE and _is_lookalike(key, type_):
+        raise Refusal(
+            "this key or item can equal one of the declared type without having that type, as "
+            "True equals 1; convert it to the declared type"
+        )
+    return fits
+
+
+def _is_lookalike(value: Value, type_: Type) -> bool:
+    """Whether the value, or a part of it, may equal a value of the type that has another class."""
+    for _, option in values.options(value):
+        fitting = [part for part in alternatives(type_) if is_option(option, part)]
+        if any(_option_is_lookalike(option, part) for part in fitting or alternatives(type_)):
+            return True
+    return False
+
+
+def _option_is_lookalike(option: Value, type_: Type) -> bool:
+    match option, type_:
+        case Product(cls, items), RecordType() | TupleType():
+            expected, fields = fields_of(type_)
+            if cls is expected:
+                return any(map(_is_lookalike, items, fields.values()))
+            return issubclass(cls, tuple) and issubclass(expected, tuple)
+        case Known(known), EnumType(labels):
+            return any(known == label and type(known) is not type(label) for label in labels)
+        case Atom(_, IntType() | BoolType() as kind), EnumType(labels):
+            cls = int if kind == INT else bool
+            return any(isinstance(label, int) and type(label) is not cls for label in labels)
+        case (Atom(_, BoolType()), IntType()) | (Atom(_, IntType()), BoolType()):
+            return True
+        case Known(int()), IntType() | BoolType():
+            return True
+    return False
 
 
 def is_option(option: Value, type_: Type) -> bool:

@@ -1,0 +1,106 @@
+"""Decides a spec that runs in CPython at one size, by the explicit search or else by invariants.
+
+The search gets all its time first, unless the state seems to grow without end.
+"""
+
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+
+from quorate.checker.any_size import AnySizeModel
+from quorate.checker.claim import Expectation
+from quorate.checker.query import Query, QueryKind
+from quorate.checker.results import Result
+from quorate.checker.specs.claims import spec_claim
+from quorate.checker.specs.explicit_batch import (
+    SHARE,
+    ExplicitBatch,
+    finished,
+    is_open,
+    method_of,
+    with_failed_step,
+    without_deadlock,
+)
+from quorate.checker.specs.files import SpecScenario
+from quorate.checker.specs.other_sizes import AnySizeSpecModel
+from quorate.engines.spec_search.search import ENGINE
+from quorate.spec.debugger import NO_ERRORS
+from quorate.system import Unknown
+from quorate.system.cpu_time import countdown
+
+_BEFORE_INVARIANTS = 25_000
+"""The calls of a search after which it is worth asking whether the state grows without end."""
+
+
+@dataclass
+class UngroundedBatch:
+    """`prove` tries to prove a query about a first-order model within so many seconds."""
+
+    scenario: SpecScenario
+    search: ExplicitBatch
+    prove: Callable[[Query, AnySizeModel, float], Result]
+    _error_proofs: dict[AnySizeModel, Result] = field(default_factory=dict)
+
+    def decide(self, query: Query) -> Result:
+        started = time.monotonic()
+        return finished(self._decided(query), started)
+
+    def _decided(self, query: Query) -> Result:
+        scenario, search, proof = self.scenario, self.search, None
+        if self._seems_endless and search.python.has_run_out:
+            if not (result := search.result(query)).is_undecided:
+                return result
+            model = scenario.general_model or scenario.ungrounded_model
+            proof = self._by_invariants(query, model, SHARE * search.seconds)
+            if proof and not proof.is_undecided:
+                return proof
+            if query.claim.is_warning and (spec := scenario.ungrounded_model.whole_spec):
+                return without_deadlock(query, spec, scenario.ungrounded_model.fixed) or result
+            if query.expectation is Expectation.OPEN:  # A warning is not worth the whole search.
+                return result
+        result = search.searched_up_to(query, search.seconds, walks=True)
+        if not (is_open(result) and search.python.has_run_out):
+            return result
+        if proof is None or scenario.general_model:
+            proof = self._by_invariants(query, scenario.ungrounded_model, search.seconds / 4)
+        return self._combined(result, proof) if proof else result
+
+    @cached_property
+    def _seems_endless(self) -> bool:
+        if self.scenario.instance.spec.__violates__:
+            return False
+        self.search.begins()
+        self.search.python.search(countdown(self.search.seconds / 16), _BEFORE_INVARIANTS)
+        return self.search.python.seems_endless()
+
+    def _by_invariants(
+        self, query: Query, model: AnySizeSpecModel, seconds: float
+    ) -> Result | None:
+        if not model.can_prove(method_of(query)):
+            return None
+        self.search.begins()
+        result = self.prove(query, model, seconds)
+        if result.is_undecided or method_of(query) == NO_ERRORS:
+            return result
+        # The system lacks each step in which the compiler suspects an error. A search that finds no
+        # error in CPython would not show that no such step exists.
+        if model not in self._error_proofs:
+            self.search.begins()
+            no_errors = Query(spec_claim(self.scenario, NO_ERRORS), QueryKind.CLAIM)
+            self._error_proofs[model] = self.prove(no_errors, model, seconds)
+        errors = self._error_proofs[model]
+        return Result(query, errors.answer, 0.0, {}) if errors.is_undecided else result
+
+    def _combined(self, searched: Result, proof: Result) -> Result:
+        """Return the proof, or else say why both the search and the proof have failed."""
+        if not proof.is_undecided:
+            return proof
+        model = self.scenario.ungrounded_model
+        if model.whole_spec is None:
+            return searched
+        self.search.begins()
+        answer = Unknown(f"{searched.reason}. In addition, {proof.reason}", ENGINE)
+        return with_failed_step(
+            replace(searched, answer=answer), model.whole_spec, model.fixed, self.search.seconds
+        )
