@@ -15,11 +15,7 @@ from quorate.analysis.matching import Claims, Match, compare
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings, Sizes, SpecScenario
 from quorate.checker.specs.python_model import PythonModel
-from quorate.errors import (
-    EvidenceError,
-    InputError,
-    worst_exit_code,
-)
+from quorate.errors import EvidenceError, InputError, worst_exit_code
 from quorate.evidence.certificates.confirmation import (
     UNKNOWN,
     Answers,

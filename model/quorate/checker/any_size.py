@@ -23,13 +23,7 @@ from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.spec.compiler import CompiledSpec
 from quorate.system import Unknown
 from quorate.system.first_order.solver import Solver, Undecided, Unsatisfiable
-from quorate.system.first_order.terms import (
-    FirstOrderSystem,
-    Invariant,
-    Sizes,
-    Term,
-    not_,
-)
+from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Sizes, Term, not_
 from quorate.system.first_order.translation import UntranslatableError
 from quorate.system.first_order.windows import is_unbounded
 

@@ -6,12 +6,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any, TypeAlias, assert_never
 
-from quorate.errors import (
-    ALL_AS_EXPECTED,
-    NOT_AS_EXPECTED,
-    SAYS_NOTHING,
-    UNDECIDED,
-)
+from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, SAYS_NOTHING, UNDECIDED
 from quorate.evidence.certificates.contents import Wrong
 from quorate.evidence.certificates.manifest import COVER, Listed
 from quorate.evidence.obligation import SAT, UNSAT

@@ -8,22 +8,11 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.spec.compiler import logic, values
-from quorate.spec.compiler.execution import (
-    Root,
-    Write,
-    immutable,
-)
+from quorate.spec.compiler.execution import Root, Write, immutable
 from quorate.spec.compiler.frames import UNBOUND, Frame, assigned_names
 from quorate.spec.compiler.functions import Functions
 from quorate.spec.compiler.library import Library
-from quorate.spec.compiler.values import (
-    NONE,
-    Case,
-    Container,
-    Product,
-    Refusal,
-    Value,
-)
+from quorate.spec.compiler.values import NONE, Case, Container, Product, Refusal, Value
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Op, Term, and_, not_, or_
 

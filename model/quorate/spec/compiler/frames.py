@@ -4,13 +4,9 @@ import ast
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from quorate.spec.compiler.execution import (
-    Root,
-)
+from quorate.spec.compiler.execution import Root
 from quorate.spec.compiler.source import Source
-from quorate.spec.compiler.values import (
-    Value,
-)
+from quorate.spec.compiler.values import Value
 
 UNBOUND = Value()
 

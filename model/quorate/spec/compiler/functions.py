@@ -14,12 +14,7 @@ from typing import Any
 from quorate.spec import choices, language, network, processes, types
 from quorate.spec import refinement as relations
 from quorate.spec.compiler import logic, values
-from quorate.spec.compiler.execution import (
-    entry,
-    fields,
-    immutable,
-    labels_in,
-)
+from quorate.spec.compiler.execution import entry, fields, immutable, labels_in
 from quorate.spec.compiler.library import (
     LONGEST_RANGE,
     Library,

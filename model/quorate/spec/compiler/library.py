@@ -12,13 +12,7 @@ from typing import Any
 from quorate.spec import types
 from quorate.spec.compiler import logic, type_rules, values
 from quorate.spec.compiler.constants import Constants
-from quorate.spec.compiler.execution import (
-    Change,
-    Execution,
-    Reference,
-    entry,
-    immutable,
-)
+from quorate.spec.compiler.execution import Change, Execution, Reference, entry, immutable
 from quorate.spec.compiler.lists import Lists, from_cases
 from quorate.spec.compiler.values import (
     BOOL,

@@ -6,19 +6,9 @@ from dataclasses import replace
 from functools import reduce
 
 from quorate.spec.compiler import values
-from quorate.spec.compiler.execution import (
-    Change,
-    Reference,
-    immutable,
-)
+from quorate.spec.compiler.execution import Change, Reference, immutable
 from quorate.spec.compiler.functions import Functions
-from quorate.spec.compiler.library import (
-    SET_OPERATORS,
-    Library,
-    View,
-    combined,
-    copied,
-)
+from quorate.spec.compiler.library import SET_OPERATORS, Library, View, combined, copied
 from quorate.spec.compiler.values import (
     NONE,
     SETS,

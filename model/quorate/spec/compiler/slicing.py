@@ -27,13 +27,7 @@ from quorate.spec.compiler.omissions import MethodOmissions, Omissions, Variable
 from quorate.spec.compiler.processes import ProcessStatements
 from quorate.spec.compiler.source import NotCompiled, Source
 from quorate.spec.compiler.statements import Statements
-from quorate.spec.compiler.system import (
-    OPTIONAL,
-    CompiledSpec,
-    Compiler,
-    Requirement,
-    compile_with,
-)
+from quorate.spec.compiler.system import OPTIONAL, CompiledSpec, Compiler, Requirement, compile_with
 from quorate.spec.compiler.values import NONE, Refusal, Value
 from quorate.spec.history import HISTORY
 from quorate.spec.instance import Attribute, Late, Method, SpecInstance
