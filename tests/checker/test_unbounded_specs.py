@@ -10,6 +10,7 @@ from quorate.checker.accept import by_generalisation
 from quorate.checker.any_size import AnySizeProver
 from quorate.checker.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
+from quorate.checker.results import Result
 from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.files import Settings, SpecScenario, claims_of, spec_claims
 from quorate.checker.specs.induction import StepFinder
@@ -275,12 +276,16 @@ class StopsBeforeZero(q.Spec):
     def never_done(self):
         return not self.is_done
 
+    @q.sometimes
+    def finishes(self):
+        return self.is_done
+
 
 def test_a_proof_states_that_it_needs_no_error_in_any_order():
-    claim, _ = claims_of(Settings().instance(StopsBeforeZero))
-    assert claim.provided.clauses == (
-        "no method raises an error, even for items that an early exit skips",
-    )
+    *claims, _ = claims_of(Settings().instance(StopsBeforeZero))
+    proofs = [Result(Query(c, QueryKind.CLAIM), ProofFound((), "ic3"), 0.0, {}) for c in claims]
+    condition = "no method raises an error, even for items that an early exit skips"
+    assert [proof.condition for proof in proofs] == [condition, condition]
 
 
 class AddsTrue(q.Spec):

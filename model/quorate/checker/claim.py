@@ -56,6 +56,11 @@ class SideCondition:
         return self.parts or (self.what,)
 
     @property
+    def text(self) -> str:
+        """The wording for reports. A single part may say more than the stored `what`."""
+        return self.parts[0] if len(self.parts) == 1 else self.what
+
+    @property
     def sentence(self) -> str:
         return f"{self.what} (see {self.decided_by})" if self.decided_by else self.what
 

@@ -220,7 +220,7 @@ class Result:
     @property
     def conditions(self) -> list[str]:
         """The texts of the `qualifiers`, with the clauses of a side condition joined."""
-        texts = (q.side_condition.what if q.side_condition else q.text for q in self.qualifiers)
+        texts = (q.side_condition.text if q.side_condition else q.text for q in self.qualifiers)
         return [*dict.fromkeys(texts)]
 
     @cached_property

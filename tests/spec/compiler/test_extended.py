@@ -50,6 +50,10 @@ LISTS = [
     "self.total = len(self.backup)",
 ]
 FILTERS = [
+    "self.ys = [e for e in self.xs[1:] if e > 0] if self.xs else []",
+    "self.ys = [i for i in range(self.x) if i != 1] if self.x > 0 else []",
+    "self.ys = self.xs and [e for e in self.xs[1:] if e] or []",
+    "k = []\nif self.xs:\n    self.xs.pop(0)\n    k = [e for e in self.xs if e]\nself.ys = k",
     "self.lists = {v: [e for e in self.lists[v] if e > 1] for v in Node}",
     "self.xs = [e for e in self.xs if e != self.x]",
     "self.xs[:] = [2 // e for e in self.xs if e < 2]",
@@ -66,6 +70,7 @@ FILTERS = [
     "kept = [e for e in self.xs if e]\nif yes:\n    kept += [5]\nself.total = sum(kept)",
 ]
 LOOPS = [
+    "self.xs = k = list(self.ys)\nfor e in list(k):\n    self.xs.append(e)",
     "for e in self.xs:\n    self.ys.append(e + 1)\n    self.total += e",
     "for e in self.xs:\n    if e:\n        self.ys.append(e)",
     "for e in self.xs:\n    self.batches[self.x].append(e)",
@@ -192,12 +197,46 @@ def test_an_unknown_order_or_an_early_exit_includes_the_step_of_cpython(body):
         "for i in range(len(self.xs)):\n    yield\n    self.xs[i] += 1",
         "own = Cell()\nyield\nown.past.append(own.bump())\nyield\nself.cell = own",
         "kept = [e for e in self.xs if e]\nyield\nself.ys = kept",
+        "self.xs.clear()\nyield\n"
+        "k = [e for e in self.xs[1:] if e] if self.xs else []\nyield\nself.ys = k",
         "seen = set(self.xs)\nyield\nself.ids |= seen",
         "old = self.row\nyield\nself.row = (*old, 2)",
     ],
 )
 def test_a_process_keeps_its_variables(body):
     agreement_for(body, "True", "q.process").check_reachable(6)
+
+
+def test_a_paused_loop_cannot_run_over_a_local_that_is_also_in_the_state():
+    with pytest.raises(InputError, match="while the loop is paused"):
+        agreement_for("self.xs = k = [1, 1]\nfor e in k:\n    yield", "True", "q.process")
+
+
+@pytest.mark.parametrize("frozen", [False, True])
+def test_a_field_may_have_the_name_of_a_generated_symbol(frozen):
+    spec = module_of(f"""
+from dataclasses import dataclass
+import quorate as q
+
+@dataclass(frozen={frozen})
+class Event:
+    is_set: bool
+    has: bool
+
+class Events(q.Spec):
+    last: Event | None = None
+    by_key: dict[bool, Event] = dict()
+
+    @q.action
+    def create(self, flag: bool):
+        self.last = Event(flag, flag)
+        self.by_key[flag] = Event(flag, flag)
+
+    @q.always
+    def is_set(self):
+        return (self.last is None or self.last.is_set) and all(e.has for e in self.by_key.values())
+""")["Events"]
+    ExtendedAgreement(SpecInstance(spec)).check_reachable(6)
 
 
 def test_init_chooses_for_each_member():
@@ -258,6 +297,10 @@ class Link(q.Network, messages=Data, ordered={ordered}, loses=True, repeats=True
         ("self.flag = self.xs in (self.ids if yes else {1})", "mutable object"),
         ("self.xs = [e for e in self.xs if e][:1]", "cannot be sliced"),
         ("self.xs = range(self.total)", "cannot be stored"),
+        ("self.xs = k = list(self.ys)\nfor e in k:\n    self.xs.append(e)", "stored elsewhere"),
+        ("self.a = k = {n}\nfor v in k:\n    self.a.discard(v)", "stored elsewhere"),
+        ("k = [1]\nfor _, e in enumerate(k):\n    self.xs = k\n    self.xs.append(e)", "stored"),
+        ("self.total = len(reversed(self.xs) if yes else self.ys)", "no length"),
         ("self.xs = self.xs[::2]", "step"),
         ("self.xs = (self.xs if yes else list(self.ids)) + [1]", "for lists"),
         ("own = self.xs if yes else list(self.ids)\nown[0] = 1", "only be appended"),

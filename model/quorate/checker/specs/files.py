@@ -462,11 +462,12 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
         opposite = {True: Expectation.HOLDS, False: Expectation.REFUTED}
         return [replace(known[n], expectation=opposite[known[n].is_sometimes]) for n in violated]
     needed = _NO_STEP_ERRORS_NEEDED if uncompiled else NO_ERRORS_NEEDED
-    if spec and spec.has_suspected_errors:
+    may_lack_steps = spec is not None and spec.has_suspected_errors
+    if may_lack_steps:
         needed = replace(needed, parts=(f"{needed.what}, even for items that an early exit skips",))
 
     def condition(method: Method) -> SideCondition | None:
-        if method.role is Role.SOMETIMES:
+        if method.role is Role.SOMETIMES and not may_lack_steps:
             return None
         if method.name in uncompiled:
             return NO_ERRORS_NEEDED

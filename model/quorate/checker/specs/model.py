@@ -142,10 +142,11 @@ class SpecModel:
         """The properties that a search must also decide if it proves no-errors in CPython.
 
         The compiled system lacks each step in which the compiler suspects an error, and such a
-        search does not show that no step is lacking. Liveness costs extra, so it is searched only
-        if the compiler has reported a suspicion.
+        search does not show that no step is lacking. Properties other than safety cost extra, so
+        they are searched only if the compiler has reported a suspicion.
         """
-        roles = (*SAFETY, Role.LEMMA, *(LIVENESS if self.compiled.has_suspected_errors else ()))
+        others = (*LIVENESS, Role.SOMETIMES) if self.compiled.has_suspected_errors else ()
+        roles = (*SAFETY, Role.LEMMA, *others)
         methods = self.instance.with_role(*roles) if self.compiled.errors else ()
         return [method.name for method in methods]
 

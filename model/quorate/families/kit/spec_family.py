@@ -395,7 +395,7 @@ class SpecFamily(ClusterFamily[_C]):
                 Note(NoteKind.UNSUPPORTED, place, setting.reason, is_reason=True, id="not-modelled")
             )
         if supplement is not None:
-            table = Table.read(supplement).only(*KEYS)
+            table = Table.read(supplement).only(*KEYS, "availability")
             config, more = supplemented(config, table, property_types=self.property_types)
             notes += more
         return config.with_sites_of_machines(source), notes

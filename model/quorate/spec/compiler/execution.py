@@ -352,14 +352,22 @@ class Execution:
             raise Refusal("a new mutable object cannot be selected in this way; use an if")
         return root.value or self.store[root]
 
+    def check_current(self, root: Root) -> None:
+        """Refuse a temporary that may have been changed through the place where it was stored."""
+        for move in self._moves_of(root):
+            if not move.target or self._writes[move.target] != move.writes:
+                raise Refusal(_STORED)
+            self.log.append(Read(move.target, ()))
+
+    def is_in_state(self, root: Root) -> bool:
+        """Whether the root is an attribute, or a temporary that may have been stored in one."""
+        return bool(root.type or self._moves_of(root))
+
     def peek(self, value: Value) -> Value:
         """What a reference refers to, without a note in the log."""
         if not isinstance(value, Reference):
             return value
-        for move in self._moves_of(value.root):
-            if not move.target or self._writes[move.target] != move.writes:
-                raise Refusal(_STORED)
-            self.log.append(Read(move.target, ()))
+        self.check_current(value.root)
         content = _at(self.content_of(value.root), value.keys)
         for condition, old in reversed([*self._replacements(value)]):
             content = merge(condition, _at(old, value.keys), content)
@@ -425,7 +433,9 @@ class Execution:
         if values.is_object(value):
             return value
         if isinstance(value, values.Choice):
-            return values.choice((c, self.stored(part, target)) for c, part in value.branches)
+            return values.choice(
+                (c, self._stored_if(c, part, target)) for c, part in value.branches
+            )
         if isinstance(value, values.NewList):
             return self.without_gaps(value)
         if values.is_a(value, list) and target and target.type:
@@ -434,6 +444,12 @@ class Execution:
                 "constant, one comprehension over a list, or a set"
             )
         return immutable(value)
+
+    def _stored_if(self, condition: Term, option: Value, target: Root | None) -> Value:
+        """A filtered list may have no valid positions outside the branch that built it."""
+        if not values.is_a(self.peek(option), list):
+            return self.stored(option, target)
+        return self.branch(condition, partial(self.stored, option, target))
 
     def _refusal_of_alias(self, reference: Reference) -> Refusal:
         content = _at(self.content_of(reference.root), reference.keys)

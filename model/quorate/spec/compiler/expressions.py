@@ -507,7 +507,7 @@ class Expressions(Comprehensions):
         log, arguments, lazy_reads = self.execution.log, list[Value](), list[tuple[int, int]]()
         for argument in node.args:
             start, given = len(log), [*self._argument(callee, argument)]
-            if any(values.is_a(part, Iterator) for v in given for _, part in values.branches(v)):
+            if any(map(values.may_be_iterator, given)):
                 lazy_reads.append((start, len(log)))
             arguments += given
         named = {k.arg: self.expression(k.value) for k in node.keywords if k.arg}

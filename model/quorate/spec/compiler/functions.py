@@ -204,7 +204,7 @@ class Functions:
         return values.container(dict, map(entry, cases))
 
     def length(self, items: Value, /) -> Value:
-        if is_a(items, Iterator):
+        if values.may_be_iterator(items):
             raise Refusal("an iterator has no length; write sum(1 for ...)")
         if self.library.may_be_list(items):
             return integer(self.library.sequence(items).length)
@@ -457,7 +457,7 @@ class Functions:
         return boolean(or_(*(c for c, option in values.branches(argument) if is_type(option))))
 
     def _majority(self, members: Value, weights: Value = NONE) -> Value:
-        if is_a(members, Iterator):
+        if values.may_be_iterator(members):
             raise Refusal("q.majority takes a set; write {...} around the generator")
         items = self.library.collection(members)
 

@@ -137,11 +137,17 @@ class Position:
     members: Literals
     arguments: tuple[fo.Domain, ...] = ()
     conditions: tuple[str, ...] = ()
+    used: set[tuple[str, int]] = field(default_factory=set, compare=False)
+    """The name and the number of arguments of each symbol in the same attribute or parameter."""
 
     def only_if(self, condition: str) -> "Position":
         return replace(self, conditions=(*self.conditions, condition))
 
     def symbol(self, name: str, result: fo.Domain) -> Symbol:
+        # A field called `is_set` or `has` would get the name of a union's tag or of a dict's keys.
+        while (name, len(self.arguments)) in self.used:
+            name += "_"
+        self.used.add((name, len(self.arguments)))
         return Symbol(name, self.arguments, result, any(map(fo.is_infinite, self.arguments)))
 
     def reading(self, text: str, otherwise: str) -> str:

@@ -324,7 +324,7 @@ class Library:
     def contains(self, collection: Value, item: Value) -> Term:
         if isinstance(collection, Reference):
             collection = self.execution.load(collection, item)
-        if is_a(collection, Iterator):
+        if values.may_be_iterator(collection):
             raise Refusal("`in` stops an iterator early; write any(...)")
         item = self.resolved(item)
         for option in (self.execution.peek(part) for _, part in values.branches(collection)):

@@ -1,7 +1,7 @@
 """The methods of sets, dicts and lists, and `|=` and the like, on symbolic values."""
 
 import ast
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import reduce
 
@@ -82,7 +82,7 @@ class Methods:
 
     def _collect(self, target: Value, items: Value) -> Value:
         """Add to a local list and forget its positions, which depend on a loop's order."""
-        if is_a(items, Iterator):
+        if values.may_be_iterator(items):
             raise Refusal(_LAZY)
         self.execution.change(target, Change.ADD, self.library.as_list(items))
         return NONE
@@ -98,7 +98,7 @@ class Methods:
                     target, self.library.number(index), list_of(cls, [immutable(item)])
                 )
             case "extend", [items]:
-                if is_a(items, Iterator):
+                if values.may_be_iterator(items):
                     raise Refusal(_LAZY)
                 self.lists.insert(target, None, self.library.sequence(items))
             case _:

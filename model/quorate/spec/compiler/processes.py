@@ -285,7 +285,9 @@ class ProcessStatements(Statements):
         held = (part for value in self._live(node.block).values() for part in values.parts(value))
         roots = {part.root for part in held if isinstance(part, Reference)}
         for source in sources:
-            is_shared = isinstance(source, Reference) and (source.root.type or source.root in roots)
+            is_shared = isinstance(source, Reference) and (
+                self.execution.is_in_state(source.root) or source.root in roots
+            )
             if is_shared or isinstance(source, library.View) or values.is_a(source, Iterator):
                 raise Refusal(
                     "this collection may change while the loop is paused; loop over a sort, or "

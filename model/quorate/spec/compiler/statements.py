@@ -182,7 +182,7 @@ class Statements(Expressions):
                 case ast.Attribute(owner, name):
                     self._set_attribute(self.expression(owner), name, value)
                 case ast.Subscript(container, ast.Slice() as span):
-                    if is_a(value, Iterator):
+                    if values.may_be_iterator(value):
                         raise Refusal(
                             "an iterator may read what this changes; write [...] around it"
                         )
@@ -378,8 +378,11 @@ class Statements(Expressions):
                 guards = len(execution.guards)
                 loop.run(execution, partial(body, iteration))
                 self.library.allow_early_exit(guards, self._is_set(ends))
-                if any(is_a(option, Iterator) for _, option in values.branches(iterable)):
+                if values.may_be_iterator(iterable):
                     _check_unchanged(iterable, read, execution.log[logged:])
+        if _follows_changes(iterable):
+            for root in read:
+                execution.check_current(root)
         execution.branch(not_(self._is_set(ends)), partial(self._block, node.orelse))
         del execution.store[broke]
 
@@ -451,6 +454,12 @@ def _first(results: Sequence[tuple[Term, Bindings]]) -> tuple[Term, Bindings]:
     names = dict.fromkeys(name for _, bindings in results for name in bindings)
     bindings = {n: values.choice((c, b[n]) for c, b in results if n in b) for n in names}
     return or_(*(matches for matches, _ in results)), bindings
+
+
+def _follows_changes(iterable: Value) -> bool:
+    options = (option for _, option in values.branches(iterable))
+    is_shared = any(isinstance(option, Reference | library.View) for option in options)
+    return is_shared or values.may_be_iterator(iterable)
 
 
 def _check_unchanged(iterable: Value, read: set[Root], accesses: Sequence[Read | Write]) -> None:

@@ -282,6 +282,10 @@ def is_a(value: Value, *classes: type) -> bool:
     return isinstance(value, Container) and value.cls in classes
 
 
+def may_be_iterator(value: Value) -> bool:
+    return any(is_a(part, Iterator) for _, part in branches(value))
+
+
 def is_object(option: Value) -> bool:
     """Whether it can be changed in place."""
     if isinstance(option, ListValue | Product):
