@@ -434,3 +434,17 @@ def test_a_guard_in_a_method_of_a_record_makes_its_maximum_length_a_condition():
         "    def put(self): q.require(len(self.log) < 2); self.log.append(True)"
     )
     assert boxed(member, "self.box.put()").bounds == ("the maximum length of 2 for box",)
+
+
+def with_two_sorts_called_node(*sizes):
+    host, disk = (type("Node", (q.Sort,), {"sizes": listed}) for listed in sizes)
+    annotations = {"hosts": set[host], "disks": set[disk]}
+    spec = type("Storage", (q.Spec,), {"__annotations__": annotations})
+    return Settings().instances(spec)[-1].sorts
+
+
+def test_sorts_may_share_a_name_only_if_they_have_the_same_fixed_sizes():
+    assert len(with_two_sorts_called_node((2, 3), (2, 3))) == 2
+    for sizes in [((2,), (3,)), ((2, q.ANY), (2, q.ANY))]:
+        with pytest.raises(q.InputError, match="two sorts are called Node"):
+            with_two_sorts_called_node(*sizes)

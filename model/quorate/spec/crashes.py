@@ -280,7 +280,8 @@ def _define_forgetting(
             scope[f"initial_{name}"] = start.value
             resets.append(f"self.{name}[node] = initial_{name}")
         else:
-            _mark_uncompiled(spec, f"resetting {name} is not compiled; use q.each(constant)")
+            remedy = "give q.each an empty collection or an immutable value"
+            _mark_uncompiled(spec, f"resetting {name} is not compiled; {remedy}")
             resets.append(f"reset(self, {name!r}, node)")
     source = (
         f"def _forget(self, node):\n    {'; '.join(resets) or 'pass'}\n"

@@ -9,6 +9,7 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache, partial
+from itertools import combinations
 from typing import Annotated, Any, ClassVar, NamedTuple
 
 from quorate.errors import InputError, Place
@@ -451,7 +452,14 @@ class SpecInstance:
         typed = (p.sort for type_ in types for p in parts(type_) if isinstance(p, SortType))
         methods = (f for base in self.spec.__mro__ for f in vars(base).values())
         in_starts = (sort for late in self._late.values() for sort in late.sorts)
-        return tuple(dict.fromkeys((*typed, *_sorts_named(list(methods)), *in_starts)))
+        sorts = tuple(dict.fromkeys((*typed, *_sorts_named(list(methods)), *in_starts)))
+        for first, second in combinations(sorts, 2):
+            if (name := first.__name__) == second.__name__ and (
+                first.sizes != second.sizes or self.sizes.get(name) is ANY
+            ):
+                reason = f"two sorts are called {name}, so they would get one size; rename one"
+                raise InputError(reason, place_of(second))
+        return sorts
 
     @cached_property
     def members(self) -> Members:

@@ -178,6 +178,9 @@ def test_a_property_is_that_of_cpython(result):
         "self.xs = [a - b for a, b in zip(self.xs, self.ys, strict=yes)]",
         "self.flag = any(a != b for a, b in zip(self.xs, self.ys, strict=True))",
         "self.flag = self.ids.isdisjoint(2 // e for e in self.xs)",
+        "self.xs, self.ys = [1], [2] * (self.y + 1)\n"
+        "if any(a != b for a, b in zip(self.xs, self.ys, strict=True)):\n"
+        "    self.total = 0 if len(self.ys) == len(self.xs) else 1",
         "a, b = self.ids\nself.total = a - b",
         "self.flag = all(a < b for a, b in itertools.combinations(self.ids, 2))",
         "self.flag = any(a // b for a, b in itertools.combinations(self.xs, 2))",
@@ -236,6 +239,32 @@ class Events(q.Spec):
     def is_set(self):
         return (self.last is None or self.last.is_set) and all(e.has for e in self.by_key.values())
 """)["Events"]
+    ExtendedAgreement(SpecInstance(spec)).check_reachable(6)
+
+
+def test_a_local_record_may_have_the_name_of_a_procedure():
+    spec = module_of("""
+from typing import NamedTuple
+import quorate as q
+
+class Vote(NamedTuple):
+    term: int
+
+class Voter(q.Spec):
+    term: int = 1
+    is_stale: bool = False
+
+    def vote(self):
+        term = self.term
+        yield
+        return term
+
+    @q.process
+    def run(self):
+        vote = Vote(self.term - 1)
+        current = yield from self.vote()
+        self.is_stale = vote.term != current
+""")["Voter"]
     ExtendedAgreement(SpecInstance(spec)).check_reachable(6)
 
 

@@ -356,12 +356,15 @@ class Functions:
     def _zip(self, first: Value, /, *others: Value, strict: Value = NONE) -> Value:
         columns = [self.library.sequence(column) for column in (first, *others)]
         length, guards = columns[0].length, len(self.execution.guards)
+        facts = self.execution.facts
         for column in columns[1:]:
             self.execution.fail(
                 and_(self.library.truth(strict), not_(fo.equal(column.length, length)))
             )
             length = fo.if_(fo.less(column.length, length), column.length, length)
         self.library.allow_early_exit(guards, TRUE)  # Only the end of the loop raises that error.
+        if self.constants.is_extended:  # The step goes on, so the lengths may still differ.
+            self.execution.facts = facts
         return _rows(length, columns)
 
     def _reversed(self, items: Value, /) -> Value:

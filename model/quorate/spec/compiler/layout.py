@@ -138,7 +138,7 @@ class Position:
     arguments: tuple[fo.Domain, ...] = ()
     conditions: tuple[str, ...] = ()
     used: set[tuple[str, int]] = field(default_factory=set, compare=False)
-    """The name and the number of arguments of each symbol in the same attribute or parameter."""
+    """The name and the arity of each symbol in the same attribute, parameter or process."""
 
     def only_if(self, condition: str) -> "Position":
         return replace(self, conditions=(*self.conditions, condition))

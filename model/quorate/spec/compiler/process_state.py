@@ -120,10 +120,13 @@ class ProcessLayout(Layout):
         self._position = Symbol(prefix + name + PC, domains, values.domain_of(self._kind))
         self._selector = ", ".join((f"self.{name}", *(f"{{{n}}}" for n in range(len(domains)))))
         self.variables: dict[str, Layout] = {}
+        # `vote.term` may be a field of the variable `vote`, or a variable of the procedure `vote`.
+        used: set[tuple[str, int]] = set()
         for variable, own in self.types.items():
             tests = (self._spelt("at", p) for p, kept in self.positions.items() if variable in kept)
             symbol, text = f"{prefix}{name}{LOCALS}.{variable}", self._spelt("local", variable)
-            at = Position(symbol, text, constants.members, domains, (f"({' or '.join(tests)})",))
+            is_kept = f"({' or '.join(tests)})"
+            at = Position(symbol, text, constants.members, domains, (is_kept,), used)
             self.variables[variable] = layout.layout_of(_inhabited(own), at, lambda _: False)
 
     @property
