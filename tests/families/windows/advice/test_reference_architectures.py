@@ -41,7 +41,7 @@ MISTAKES = [
     ("sap-ascs-ers", "stateless = .*\n", "", "no-dual-activity"),
     ("s2d-two-nodes", "node-and-file.*\n.*", 'node-majority"', "survives-crash"),
     ("campus-cluster", "\ncampus =", f"{TWO_COPIES}\ncampus =", "survives-site-then-crash"),
-    ("s2d-stretched", r', "West"\] }', "] }", "survives-site"),
+    ("s2d-stretched", r', "West"\], replication = "\w+"', "]", "survives-site"),
 ]
 
 
