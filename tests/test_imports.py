@@ -231,7 +231,9 @@ def test_a_passing_check_loads_only_what_it_needs_and_only_once(family, example,
     command = [sys.executable, "-v", "-m", "quorate", "check", "--jobs", "2", path]
     run = subprocess.run(command, capture_output=True, text=True, timeout=300, check=True)
     loads = Counter(re.findall(r"import '([\w.]+)'", run.stderr))
-    assert not [*filter(NOT_FOR_A_PASS.match, loads)]
+    # The takeover of the DRBD example can be estimated only by simulating it.
+    needed = (".what_if.answer",) if family == "pacemaker" else ()
+    assert not [name for name in loads if NOT_FOR_A_PASS.match(name) and not name.endswith(needed)]
     assert not [name for name in within("quorate", loads) if loads[name] > 1]
     families = {name for name in BUILT_IN if f"quorate.families.{name}.family" in loads}
     assert families - {BUILT_ON.get(family)} == {family}

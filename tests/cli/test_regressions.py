@@ -94,7 +94,7 @@ WORSE = {
     "the storage loses its sites": (
         "stretched-cluster",
         [],
-        [edit("*", r"\[\[storage.*\n.*\n.*\n", "")],
+        [edit("*", r"\[\[storage.*\n(.+\n)+", "")],
         "",
     ),
     "a pinned role hands its outage to a renamed one": (
