@@ -118,7 +118,7 @@ WORSE = {
     "storage loses its mirror in a renamed file": (
         [],
         [
-            edit(HYPER_V, '1"\nsites = ["East", "West"]', '1"\nsites = ["East"]'),
+            edit(HYPER_V, ', "West"]\nreplication = "synchronous"', "]"),
             rename(HYPER_V, "clusters/hv.toml"),
         ],
         "clusters/hv.toml",
@@ -165,7 +165,7 @@ HARMLESS = {
     "an improvement": (
         [ASYNCHRONOUS],
         [edit(DYNAMIC, "synchronous_mode: false", "synchronous_mode: true")],
-        "1 better, 1 same",
+        "1 better, 1 same, 1 warning",  # Commits now pause if the standby shuts down.
     ),
     "a new cluster": (
         [],

@@ -125,7 +125,8 @@ def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     assert Path(arguments[1]).stem == name
     checked = quorate(*arguments, cwd=tmp_path)
     assert checked.returncode == 0, checked.stdout
-    assert height(checked.stdout) <= 24, checked.stdout
+    # A design with a recovery site also has a line about its manual recovery.
+    assert height(checked.stdout) <= 24 + ("recovered by hand" in checked.stdout), checked.stdout
     if name == "pacemaker-sap-hana":
         # No file shows which network leads to the SBD disk.
         remarks = re.findall("(?m)^(?:warning|only if).*", checked.stdout)
