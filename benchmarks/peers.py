@@ -86,6 +86,14 @@ def examples(bench: Bench) -> Iterator[str]:
     yield f"- {general} are proved for any size without lemmas, in at most 10 CPU s and 1 GB."
 
 
+def unbounded(bench: Bench) -> Iterator[str]:
+    yield _head("example", "written lemmas", *_COST)
+    for name in ("queue_lock", "log_shipping", "fenced_ledger", "raft_log_matching"):
+        file = SPECS / f"{name}.py"
+        lemmas = instance_of(file, None, None, None).with_role(Role.LEMMA)
+        yield _row(name, len(lemmas), *bench.check_at_defaults(file).cells)
+
+
 def protocols(bench: Bench) -> Iterator[str]:
     return _beside_tlc(bench, PROTOCOLS)
 
@@ -294,6 +302,7 @@ PARTS: Mapping[str, tuple[Callable[[Bench], Iterator[str]], str]] = {
     "membership": (membership, ""),
     "memory": (memory, ""),
     "examples": (examples, ""),
+    "unbounded": (unbounded, ""),
     "two-phase": (two_phase, ""),
     "raft": (raft, ""),
     "engines": (engines, ""),
