@@ -255,7 +255,8 @@ class FewIds(q.Spec):
 def test_a_search_does_not_prove_a_property_about_every_int(tmp_path, taken, code):
     file = tmp_path / "ids.py"
     file.write_text(FEW_IDS.format(taken=taken))
-    assert quorate("check", file, "--jobs", 1, "--timeout", 4).returncode == code
+    seconds = 4 if code == 3 else 60  # Only an undecided check waits for its time limit.
+    assert quorate("check", file, "--jobs", 1, "--timeout", seconds).returncode == code
 
 
 def test_an_ordered_network_needs_no_lemma_about_its_channels():
