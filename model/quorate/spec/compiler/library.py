@@ -521,10 +521,29 @@ def copied(collection: Container) -> Container:
     return collection
 
 
+def check_intersection(left: Container, right: Container) -> None:
+    """Python may take each item from either set, which matters if True meets 1."""
+    if any(_differ_in_class(a.item, b.item) for a in left.cases for b in right.cases):
+        raise Refusal("these sets may hold equal items of different types; convert one of them")
+
+
+def _differ_in_class(left: Value, right: Value) -> bool:
+    def kind(option: Value) -> object:
+        return option.kind if isinstance(option, Atom) else type(getattr(option, "value", None))
+
+    def differ(first: Value, second: Value) -> bool:
+        if isinstance(first, Product) and isinstance(second, Product):
+            return first.cls is second.cls and any(map(_differ_in_class, first.items, second.items))
+        return kind(first) != kind(second) and values.equal(first, second) is not FALSE
+
+    return any(differ(a, b) for _, a in values.options(left) for _, b in values.options(right))
+
+
 def combined(name: str, left: Container, right: Container) -> Container:
     if name == "union":
         return left.with_cases(left.cases + right.cases)
     if name == "intersection":
+        check_intersection(left, right)
         return values.filtered(left, lambda item: values.contains(right, item))
     only_left = values.filtered(left, lambda item: not_(values.contains(right, item)))
     if name == "difference":

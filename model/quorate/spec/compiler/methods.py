@@ -8,7 +8,14 @@ from functools import reduce
 from quorate.spec.compiler import values
 from quorate.spec.compiler.execution import Change, Reference, immutable
 from quorate.spec.compiler.functions import Functions
-from quorate.spec.compiler.library import SET_OPERATORS, Library, View, combined, copied
+from quorate.spec.compiler.library import (
+    SET_OPERATORS,
+    Library,
+    View,
+    check_intersection,
+    combined,
+    copied,
+)
 from quorate.spec.compiler.values import (
     NONE,
     SETS,
@@ -132,6 +139,8 @@ class Methods:
             case "clear", []:
                 change(target, Change.KEEP, Container(set, ()))
             case ("update" | "difference_update" | "intersection_update", [other]):
+                if name == "intersection_update":
+                    check_intersection(content, other)
                 kinds = {"update": Change.ADD, "difference_update": Change.REMOVE}
                 change(target, kinds.get(name, Change.KEEP), other)
             case "symmetric_difference_update", [other]:
