@@ -452,3 +452,67 @@ def test_sorts_may_share_a_name_only_if_they_have_the_same_fixed_sizes():
     for sizes in [((2,), (3,)), ((2, q.ANY), (2, q.ANY))]:
         with pytest.raises(q.InputError, match="two sorts are called Node"):
             with_two_sorts_called_node(*sizes)
+
+
+LOOKALIKES = """\
+import enum
+from typing import Annotated, NamedTuple
+import quorate as q
+
+Bit = Annotated[int, q.Range(0, 1)]
+Level, Rank = enum.IntEnum("Level", ["LOW"]), enum.IntEnum("Rank", ["FIRST"])
+Client, Server = enum.Enum("State", ["IDLE"]), enum.Enum("State", ["IDLE"])
+Host, Disk = (type("Id", (q.Sort,), dict()) for _ in range(2))
+Term = type("Id", (q.OrderedSort,), dict())
+Reader, Writer = (type("User", (q.Sort,), dict(sizes=(2, q.ANY))) for _ in range(2))
+
+class Row(NamedTuple):
+    bit: Bit
+
+class Lookalikes(q.Spec):
+    bits: set[Bit] = set()
+    flag: bool = False
+
+    @q.process
+    def run(self, {parameters}):
+        {body}
+        yield
+"""
+
+
+def lookalikes(parameters, body="pass", **sizes):
+    spec = module_of(LOOKALIKES.format(parameters=parameters, body=body))["Lookalikes"]
+    return SpecScenario(Settings(sizes).instance(spec))
+
+
+@pytest.mark.parametrize(
+    ("parameters", "body", "reason"),
+    [
+        ("state: Client | Server", "pass", "same name"),
+        ("level: Level | Rank", "pass", "are equal"),
+        ("b: bool", "s = Client.IDLE if b else Server.IDLE; yield; assert s", "same name"),
+        ("", "assert any(v is Level.LOW for v in self.bits | {Level.LOW})", "equal items"),
+        ("", "assert any(k is True for k, _ in list({1: 0, True: 1}.items()))", "equal items"),
+        ("", "assert any(v is True for v in {b or True for b in self.bits})", "equal items"),
+        ("", "assert any(isinstance(v, Row) for v in {(1,), Row(1)})", "may be equal"),
+        ("", "assert {frozenset({1})} & {frozenset({True})}", "equal items"),
+    ],
+)
+def test_values_that_the_encoding_would_confuse_are_left_to_python(parameters, body, reason):
+    assert reason in lookalikes(parameters, body).not_compiled.reason
+
+
+@pytest.mark.parametrize("result", ["level == rank", "any(v for _, v in {(0, 1), (1, True)})"])
+def test_equal_values_of_different_types_are_compiled_if_they_stay_apart(result):
+    assert lookalikes("level: Level, rank: Rank", f"self.flag = {result}").not_compiled is None
+
+
+def test_sorts_with_one_name_share_a_domain():
+    system = lookalikes("host: Host, disk: Disk").ungrounded_model.first_order
+    assert system.sorts == (fo.Members("Id"),)
+
+
+@pytest.mark.parametrize("parameters", ["host: Host, term: Term", "reader: Reader, writer: Writer"])
+def test_sorts_that_cannot_share_a_domain_need_different_names(parameters):
+    with pytest.raises(q.InputError, match="two sorts are called"):
+        lookalikes(parameters, User=[2])

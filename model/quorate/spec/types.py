@@ -39,6 +39,11 @@ class EnumType:
     """A `Literal` or an `Enum`."""
 
     values: tuple[Any, ...]
+    _classes: tuple[type, ...] = dataclasses.field(init=False, repr=False)
+    """Keeps apart types whose values are equal, such as two `IntEnum`s."""
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "_classes", tuple(map(type, self.values)))
 
 
 @dataclass(frozen=True)

@@ -91,6 +91,7 @@ class Library:
                 return values.keys(self.content(dictionary))
             case View(method, dictionary):
                 content = self.content(dictionary)
+                _check_items(content)
                 pairs = ((c, values.lookup(content, c.item)[1]) for c in values.distinct(content))
                 return values.container(
                     list,
@@ -148,6 +149,8 @@ class Library:
                 case ListValue():
                     return values.as_container(option)
                 case Container(cls):
+                    if cls in (dict, *SETS):
+                        _check_items(option)
                     return replace(
                         values.keys(option), cls=list if cls in (list, Iterator) else set
                     )
@@ -527,14 +530,36 @@ def check_intersection(left: Container, right: Container) -> None:
         raise Refusal("these sets may hold equal items of different types; convert one of them")
 
 
-def _differ_in_class(left: Value, right: Value) -> bool:
-    def kind(option: Value) -> object:
-        return option.kind if isinstance(option, Atom) else type(getattr(option, "value", None))
+def _check_items(collection: Container) -> None:
+    """A set or a dict keeps only the first of two equal items, whereas its cases have both."""
+    by_classes: dict[tuple[object, ...], list[Value]] = {}
+    for case in collection.cases:
+        by_classes.setdefault(tuple(map(_class, values.parts(case.item))), []).append(case.item)
+    groups = [*itertools.combinations(by_classes.values(), 2)]
+    groups += ((items, items) for classes, items in by_classes.items() if values.Choice in classes)
+    if any(_differ_in_class(a, b) for left, right in groups for a in left for b in right):
+        raise Refusal("this may hold equal items of different types; convert them to one type")
 
+
+def _class(value: Value) -> object:
+    match value:
+        case Atom(_, kind):
+            return kind
+        case Known(known):
+            return type(known)
+    return getattr(value, "cls", type(value))
+
+
+def _differ_in_class(left: Value, right: Value) -> bool:
     def differ(first: Value, second: Value) -> bool:
-        if isinstance(first, Product) and isinstance(second, Product):
-            return first.cls is second.cls and any(map(_differ_in_class, first.items, second.items))
-        return kind(first) != kind(second) and values.equal(first, second) is not FALSE
+        match first, second:
+            case Product(cls, own), Product(other, theirs) if cls is other:
+                may_differ = any(map(_differ_in_class, own, theirs))
+            case Container(cases=cases), Container(cases=others):
+                may_differ = any(_differ_in_class(a.item, b.item) for a in cases for b in others)
+            case _:
+                may_differ = _class(first) != _class(second)
+        return may_differ and values.equal(first, second) is not FALSE
 
     return any(differ(a, b) for _, a in values.options(left) for _, b in values.options(right))
 

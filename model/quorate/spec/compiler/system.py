@@ -601,7 +601,8 @@ class Compiler:
                 lemmas.append(
                     Invariant("the network's channels", self._for_parameters(channels)[0])
                 )
-        sorts = (values.domain_of(SortType(sort)) for sort in instance.sorts)
+        # Sorts that share a name have one fixed size, so they can share a domain.
+        sorts = dict.fromkeys(values.domain_of(SortType(sort)) for sort in instance.sorts)
         spellings = _symbols(self.layouts)
         # No quantifier can hide a choice that init makes for each member, so it stays a constant.
         picks = (initial.symbols | fails_at_start.symbols) - spellings.keys()

@@ -108,6 +108,11 @@ def check_type(type_: Type) -> None:
                 _check_immutable(item, "a set or a dict key")
         if any(_overlap(*pair) for pair in itertools.combinations(alternatives(part), 2)):
             raise Refusal("the options of this union overlap; put each in a dataclass of its own")
+        for labels in (o.values for o in alternatives(part) if isinstance(o, EnumType)):
+            if len(set(labels)) < len(labels):
+                raise Refusal("two values of this type are equal, as True and 1 are; use enum.Enum")
+            if len(set(map(values.spelling, labels))) < len(labels):
+                raise Refusal("two enums in this type have the same name; rename one")
 
 
 def _check_immutable(type_: Type, holder: str) -> None:
