@@ -489,6 +489,7 @@ def lookalikes(parameters, body="pass", **sizes):
     ("parameters", "body", "reason"),
     [
         ("state: Client | Server", "pass", "same name"),
+        ("host: Host, term: Term", "pass", "only one is ordered"),
         ("level: Level | Rank", "pass", "are equal"),
         ("b: bool", "s = Client.IDLE if b else Server.IDLE; yield; assert s", "same name"),
         ("", "assert any(v is Level.LOW for v in self.bits | {Level.LOW})", "equal items"),
@@ -499,7 +500,9 @@ def lookalikes(parameters, body="pass", **sizes):
     ],
 )
 def test_values_that_the_encoding_would_confuse_are_left_to_python(parameters, body, reason):
-    assert reason in lookalikes(parameters, body).not_compiled.reason
+    scenario = lookalikes(parameters, body)
+    assert reason in scenario.not_compiled.reason
+    assert not scenario.slice.is_whole
 
 
 @pytest.mark.parametrize("result", ["level == rank", "any(v for _, v in {(0, 1), (1, True)})"])
@@ -512,7 +515,6 @@ def test_sorts_with_one_name_share_a_domain():
     assert system.sorts == (fo.Members("Id"),)
 
 
-@pytest.mark.parametrize("parameters", ["host: Host, term: Term", "reader: Reader, writer: Writer"])
-def test_sorts_that_cannot_share_a_domain_need_different_names(parameters):
+def test_sorts_of_any_size_need_different_names_even_if_the_size_is_fixed():
     with pytest.raises(q.InputError, match="two sorts are called"):
-        lookalikes(parameters, User=[2])
+        lookalikes("reader: Reader, writer: Writer", User=[2])

@@ -1,6 +1,7 @@
 """The commands on specs that the compiler does not take, and what a pass says about itself."""
 
 import json
+import re
 
 import pytest
 
@@ -403,3 +404,23 @@ def test_recheck_rejects_a_proof_that_the_search_for_errors_contradicts(run, tmp
     rechecked = quorate("recheck", "proofs", "--against", "spec.py", cwd=tmp_path)
     assert rechecked.returncode == 1
     assert "contradicts the certificate" in " ".join(rechecked.stdout.split())
+
+
+def test_recheck_names_the_line_that_is_no_longer_compiled(run, tmp_path):
+    spec = """class Lamp(q.Spec):
+    on: bool = False
+
+    @q.action
+    def switch_off(self) -> None:
+        if self.on:
+            self.on = False
+
+    @q.always
+    def is_off(self) -> bool:
+        return not self.on
+"""
+    run(spec, "--certificates", "proofs", command="verify")
+    run(spec.replace("if self.on", "while self.on"))
+    rechecked = quorate("recheck", "proofs", "--against", "spec.py", cwd=tmp_path)
+    assert rechecked.returncode == 1
+    assert re.search(r"spec\.py:\d+.*while", " ".join(rechecked.stdout.split())), rechecked.stdout

@@ -380,6 +380,8 @@ class Claims:
 
     def _model(self, scenario: Scenario) -> tuple[Model, StoredSystem | StoredFirstOrderSystem]:
         """Keeps only the last model: certificates about the same system come one after another."""
+        if isinstance(scenario, SpecScenario) and (refusal := scenario.not_compiled):
+            raise refusal
         if scenario not in self._built:
             self._built.clear()
             model = scenario.model()

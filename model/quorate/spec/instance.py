@@ -23,7 +23,6 @@ from quorate.spec.language import (
     FairGroup,
     Fairness,
     Mark,
-    OrderedSort,
     Role,
     Size,
     Sort,
@@ -455,12 +454,9 @@ class SpecInstance:
         in_starts = (sort for late in self._late.values() for sort in late.sorts)
         sorts = tuple(dict.fromkeys((*typed, *_sorts_named(list(methods)), *in_starts)))
         for first, second in combinations(sorts, 2):
-            if (name := first.__name__) != second.__name__:
-                continue
-            if issubclass(first, OrderedSort) != issubclass(second, OrderedSort):
-                reason = f"two sorts are called {name}, and only one is ordered; rename one"
-                raise InputError(reason, place_of(second))
-            if first.sizes != second.sizes or ANY in (*first.sizes, self.sizes.get(name)):
+            if (name := first.__name__) == second.__name__ and (
+                first.sizes != second.sizes or ANY in (*first.sizes, self.sizes.get(name))
+            ):
                 reason = f"two sorts are called {name}, so they would get one size; rename one"
                 raise InputError(reason, place_of(second))
         return sorts

@@ -553,8 +553,8 @@ def _class(value: Value) -> object:
 def _differ_in_class(left: Value, right: Value) -> bool:
     def differ(first: Value, second: Value) -> bool:
         match first, second:
-            case Product(cls, own), Product(other, theirs) if cls is other:
-                may_differ = any(map(_differ_in_class, own, theirs))
+            case Product(cls, items), Product(other_cls, other_items) if cls is other_cls:
+                may_differ = any(map(_differ_in_class, items, other_items))
             case Container(cases=cases), Container(cases=others):
                 may_differ = any(_differ_in_class(a.item, b.item) for a in cases for b in others)
             case _:

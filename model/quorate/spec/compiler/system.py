@@ -31,7 +31,7 @@ from quorate.spec.instance import (
     place_of_member,
 )
 from quorate.spec.interpreter import Arguments, Interpreter, SpecState
-from quorate.spec.language import Role
+from quorate.spec.language import OrderedSort, Role
 from quorate.spec.network import channels_are_in_use, is_ordered
 from quorate.spec.processes import LOCALS, PC
 from quorate.spec.reading import required_in
@@ -317,6 +317,11 @@ class Compiler:
     def _check_classes(self) -> None:
         for cls in (self.instance.spec, *self.instance.sorts):
             check_class(cls)
+        ordered = {sort.__name__ for sort in self.instance.sorts if issubclass(sort, OrderedSort)}
+        for sort in self.instance.sorts:
+            if (name := sort.__name__) in ordered and not issubclass(sort, OrderedSort):
+                reason = f"two sorts are called {name}, and only one is ordered; rename one"
+                raise NotCompiled(reason, place_of(sort))
 
     @staticmethod
     def _refusal_of_refinement(method: Method) -> NotCompiled:
@@ -602,13 +607,13 @@ class Compiler:
                     Invariant("the network's channels", self._for_parameters(channels)[0])
                 )
         # Sorts that share a name have one fixed size, so they can share a domain.
-        sorts = dict.fromkeys(values.domain_of(SortType(sort)) for sort in instance.sorts)
+        sorts = {sort.__name__: values.domain_of(SortType(sort)) for sort in instance.sorts}
         spellings = _symbols(self.layouts)
         # No quantifier can hide a choice that init makes for each member, so it stays a constant.
         picks = (initial.symbols | fails_at_start.symbols) - spellings.keys()
         system = FirstOrderSystem(
             instance.spec.__name__,
-            tuple(sort for sort in sorts if isinstance(sort, fo.Members)),
+            tuple(sort for sort in sorts.values() if isinstance(sort, fo.Members)),
             (*spellings, *sorted(picks, key=lambda pick: pick.name)),
             initial,
             transitions,
