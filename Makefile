@@ -121,6 +121,7 @@ sweep: $(READY)
 	QUORATE_SWEEP=$(SWEEP) $(PYTEST) -m 'swept or drawn or hypothesis'
 	QUORATE_START_METHOD=spawn $(PYTEST) --junit-xml build/times/sweep-spawn.xml \
 		-m 'not swept' tests/checker tests/cli
+	$(MAKE) oracles ORACLES='-m swept'
 
 fuzz: $(READY)
 	QUORATE_SWEEP=$(SWEEP) $(PYTEST) --dist worksteal -m '' -k '$(ONLY)' tests/spec/fuzzing
@@ -128,7 +129,7 @@ fuzz: $(READY)
 # tests/oracles/README.md has the long runs. These tests mostly wait, so three processes suit any
 # machine; tests/oracles/conftest.py decides which may overlap.
 oracles: $(READY)
-	$(PYTEST) -n 3 --dist loadgroup --loadscope-reorder tests/oracles
+	$(PYTEST) -n 3 --dist loadgroup --loadscope-reorder tests/oracles $(ORACLES)
 
 # CI leaves this out, because a split vote or a busy machine can make any takeover late.
 takeovers: $(READY)

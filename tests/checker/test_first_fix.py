@@ -146,6 +146,7 @@ def test_an_unknown_result_that_the_fix_settles_is_part_of_the_failure(example):
         pytest.param("sql-no-witness", "share", marks=pytest.mark.slow),
     ],
 )
+@pytest.mark.sampled
 def test_the_search_goes_on_after_a_fix_that_compare_rejects(example, monkeypatch, name, word):
     path = example(name)
     family = type(read_one([path], None).family)

@@ -188,6 +188,7 @@ def holds(config, title):
 
 @pytest.mark.parametrize("tool", ["pcs", "crm"])
 @pytest.mark.parametrize(("xml", "decision", "title"), CASES.values(), ids=CASES)
+@pytest.mark.sampled
 def test_commands_repair_the_claim_and_their_undo_restores(tmp_path, xml, decision, title, tool):
     (file := tmp_path / "cib.xml").write_text(xml, encoding="utf-8")
     before = read_cib(xml)[0]

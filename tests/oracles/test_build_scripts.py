@@ -112,6 +112,7 @@ def verdicts(config):
 
 
 @pytest.mark.parametrize("script", SCRIPTS.values(), ids=SCRIPTS)
+@pytest.mark.sampled
 def test_the_real_tools_build_the_same_cluster(tmp_path, script):
     (cib := tmp_path / "cib.xml").write_text(EMPTY, encoding="utf-8")
     subprocess.run(

@@ -15,9 +15,11 @@ from benchmarks.databases import patroni_files, written
 from quorate.families.kit.namespaces import search_path, why_unavailable
 from quorate.families.patroni.quorum_spec import QuorumCommit
 from quorate.families.patroni.reproduction import PatroniServers
+from tests.sweeping import more
 
 SQL = "psql -h /run -U postgres -XAtqc"
-SIZES = [(members, wanted) for members in range(2, 6) for wanted in range(1, members)]
+SIZES = [(members, wanted) for members in range(2, 5) for wanted in range(1, members)]
+SIZES += more((5, wanted) for wanted in range(1, 5))
 FIELDS = ("leader", "sync_leader", "quorum", "published", "numsync", "named")
 
 

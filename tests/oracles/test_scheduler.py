@@ -30,12 +30,13 @@ def shop(tmp_path):
     return read_cib(simulator.text)[0], simulator
 
 
-def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():
-    totals, differences = scheduler.compare_all(scheduler.compare_seed, range(200))
+@pytest.mark.parametrize("count", [60, pytest.param(200, marks=pytest.mark.swept)])
+def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows(count):
+    totals, differences = scheduler.compare_all(scheduler.compare_seed, range(count))
     assert not differences
-    assert totals["clusters"] > 180
-    assert min(totals["comes back"], totals["stays down"], totals["failed monitors"]) > 30
-    assert min(totals["moves away"], totals["does not move"]) > 10
+    assert totals["clusters"] > 0.9 * count
+    assert min(totals["comes back"], totals["stays down"], totals["failed monitors"]) > 0.15 * count
+    assert min(totals["moves away"], totals["does not move"]) > 0.05 * count
 
 
 @pytest.mark.parametrize(
@@ -63,6 +64,7 @@ def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():
         2637,
     ],
 )
+@pytest.mark.sampled
 def test_clusters_at_the_limits_of_the_model_give_no_difference(seed):
     comparison = scheduler.compare_seed(seed, features=False)
     assert comparison.counts["clusters"] == 1

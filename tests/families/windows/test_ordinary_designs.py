@@ -103,6 +103,7 @@ def test_a_failure_does_not_hide_the_fix_for_an_objective(tmp_path, seconds, cha
         ("two-leases", "raise SameSubnetThreshold to 31 and CrossSubnetThreshold to 31"),
     ],
 )
+@pytest.mark.sampled
 def test_the_only_failure_gets_this_fix(name, fix):
     [failure] = checked(DESIGNS / f"{name}.toml").report.by_cause.marked(Mark.FAIL)
     assert failure.fix.changes[0] == fix

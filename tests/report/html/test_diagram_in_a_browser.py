@@ -210,6 +210,7 @@ def test_a_thaw_shows_its_transient_violation(opened):
     ("count", "sites"), [(2, ""), (5, ""), (4, "ab"), (5, "abc"), (64, ""), (64, "ab")]
 )
 @pytest.mark.parametrize(("width", "height"), [(1366, 768), (1920, 1080)])
+@pytest.mark.sampled
 def test_the_diagram_fits_the_first_screen_and_covers_no_button(
     opened, count, sites, width, height
 ):

@@ -20,7 +20,15 @@ from tests.report.html.ready_review import HOSTILE, REVIEW, sections_with
 
 pytestmark = pytest.mark.external
 
-BROWSERS = ("chromium", "chromium-browser", "google-chrome", "chrome", "msedge")
+# The headless shell runs these tests in half the time of a whole browser.
+BROWSERS = (
+    "chromium-headless-shell",
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "chrome",
+    "msedge",
+)
 
 
 @pytest.fixture(scope="module")

@@ -95,6 +95,7 @@ def test_it_passes_without_a_warning(name):
     [*MISTAKES[:1], *more(MISTAKES[1:3]), *one_in(6, MISTAKES[3:])],
     ids=[f"{row[0]}: {row[-1]}" for row in MISTAKES],
 )
+@pytest.mark.sampled
 def test_a_mistake_is_noticed_and_the_first_advice_undoes_it(
     name, pattern, replacement, finding, tmp_path
 ):
