@@ -134,7 +134,7 @@ def parse_toml(text: str, source: str, keys: Collection[str] = ()) -> dict[str, 
 
     An error repeats a value only if it belongs to one of the known `keys`.
     """
-    return _document(text, source, keys, "add your sites and requirements to it, or omit --with")
+    return _document(text, source, keys, "add your sites and requirements to it, or remove it")
 
 
 def _document(text: str, source: str, keys: Collection[str], if_empty: str) -> dict[str, Any]:

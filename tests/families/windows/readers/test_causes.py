@@ -121,7 +121,7 @@ def test_an_empty_supplement_is_told_to_be_left_out(saved, text):
     said = reason(Table.read, supplement)
     assert said == reason(read_cluster, saved("a.txt", BOTH), supplement)
     assert said.startswith("this file is empty")
-    assert said.endswith("omit --with")
+    assert said.endswith("or remove it")
 
 
 @pytest.mark.parametrize("name", ["a.toml", "a"])
