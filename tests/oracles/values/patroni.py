@@ -83,6 +83,8 @@ _ON_LOOPBACK = {
 def settings():
     """The other kinds of DCS need their client libraries, and verify_client needs a certificate."""
     for name, _ in DYNAMIC.names():
+        if name == "primary_race_backoff":
+            continue  # Patroni 4.1 lacks this setting, so no code there parses it.
         if "." not in name or name.endswith(SHARED_ONLY):
             yield f"bootstrap.dcs.{name}", DYNAMIC.type_of(name)
     for name, _ in LOCAL.names():
