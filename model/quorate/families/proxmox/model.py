@@ -64,9 +64,8 @@ class Rules:
         self._needs: dict[str, Needs] = {}
 
     @staticmethod
-    @lru_cache(maxsize=4)
     def of(config: Config) -> "Rules":
-        return Rules(config)
+        return _rules_of_copy(id(config), config)
 
     def needs(self, name: str) -> Needs:
         """A guest's placement requirements. Only guests that are to be started hold a node for a
@@ -374,3 +373,12 @@ def _pool_constants(pools: Sequence[Pool], guests: Mapping[str, Needs]) -> dict[
         "zone_hosts": {key: set(zone.hosts) for key, zone in zones.items()},
         "zone_monitors": {key: set(zone.monitors) for key, zone in zones.items()},
     }
+
+
+_shared_rules = lru_cache(maxsize=4)(Rules)
+
+
+@lru_cache(maxsize=4)
+def _rules_of_copy(_identity: int, config: Config) -> Rules:
+    """Look up each copy of a configuration only once, because that compares all its guests."""
+    return _shared_rules(config)
