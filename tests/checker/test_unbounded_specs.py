@@ -515,6 +515,30 @@ def test_sorts_with_one_name_share_a_domain():
     assert system.sorts == (fo.Members("Id"),)
 
 
-def test_sorts_of_any_size_need_different_names_even_if_the_size_is_fixed():
-    with pytest.raises(q.InputError, match="two sorts are called"):
-        lookalikes("reader: Reader, writer: Writer", User=[2])
+SHARED_NAME = """\
+import quorate as q
+
+Reader = type("User", (q.Sort,), dict(sizes=(2, q.ANY)))
+Writer = type("User", (q.Sort,), dict(sizes=(3, q.ANY)))
+
+class Library(q.Spec):
+    loans: int = 0
+
+    @q.action
+    def lend(self, reader: Reader, writer: Writer):
+        self.loans += 1
+
+    @q.always
+    def counted(self):
+        return self.loans >= 0
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("size", [2, *more([10])])
+def test_sorts_with_one_name_are_proved_only_at_the_size_that_is_given(tmp_path, size):
+    file = tmp_path / "library.py"
+    file.write_text(SHARED_NAME, encoding="utf-8")
+    result = quorate("check", file, "--size", f"User={size}", "--timeout", "10")
+    assert result.returncode == 0, result.stderr
+    assert f"PROVED for {size} User; other sizes were not checked" in result.stdout

@@ -9,7 +9,6 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache, partial
-from itertools import combinations
 from typing import Annotated, Any, ClassVar, NamedTuple
 
 from quorate.errors import InputError, Place
@@ -452,14 +451,13 @@ class SpecInstance:
         typed = (p.sort for type_ in types for p in parts(type_) if isinstance(p, SortType))
         methods = (f for base in self.spec.__mro__ for f in vars(base).values())
         in_starts = (sort for late in self._late.values() for sort in late.sorts)
-        sorts = tuple(dict.fromkeys((*typed, *_sorts_named(list(methods)), *in_starts)))
-        for first, second in combinations(sorts, 2):
-            if (name := first.__name__) == second.__name__ and (
-                first.sizes != second.sizes or ANY in (*first.sizes, self.sizes.get(name))
-            ):
-                reason = f"two sorts are called {name}, so they would get one size; rename one"
-                raise InputError(reason, place_of(second))
-        return sorts
+        return tuple(dict.fromkeys((*typed, *_sorts_named(list(methods)), *in_starts)))
+
+    @property
+    def general_sorts(self) -> list[type[Sort]]:
+        """The sorts that list ANY, except those that share their name and so their size."""
+        names = [sort.__name__ for sort in self.sorts]
+        return [s for s in self.sorts if ANY in s.sizes and names.count(s.__name__) == 1]
 
     @cached_property
     def members(self) -> Members:

@@ -312,7 +312,7 @@ def _for_any_size(query: Query) -> AnySizeSpecModel | None:
     claim, scenario = query.claim, query.claim.scenario
     assert isinstance(scenario, SpecScenario)
     instance = scenario.instance
-    free = [sort for sort in instance.sorts if ANY in sort.sizes]
+    free = instance.general_sorts
     is_large = any(len(instance.members[sort]) > _FEW_MEMBERS for sort in free)
     was_tried = claim.follows_from is not None and claim.follows_from.unless_refuted != claim
     if was_tried or not is_large or query.expectation is not Expectation.HOLDS:

@@ -100,7 +100,13 @@ class Settings:
             for attribute in base.attributes
             if attribute.is_constant and attribute.name in self.constants
         }
-        listed = {sort.__name__: self._sizes(sort) for sort in base.sorts}
+        listed: dict[str, list[int | Size]] = {}
+        for sort in base.sorts:
+            name, sizes = sort.__name__, [*self._sizes(sort)]
+            if name in listed and (sizes != listed[name] or ANY in sizes):
+                reason = f"two sorts are called {name}, so they would get one size; rename one"
+                raise InputError(reason, place_of(sort))
+            listed[name] = sizes
         return [SpecInstance(spec, run, constants) for run in paired_sizes(listed, {})]
 
     def _sizes(self, sort: type[Sort]) -> Sequence[int | Size]:
@@ -343,7 +349,7 @@ class SpecScenario:
     @cached_property
     def general_model(self) -> AnySizeSpecModel | None:
         """The same with any size for each sort that lists `q.ANY`, which z3 often finds easier."""
-        free = {sort.__name__: ANY for sort in self.instance.sorts if ANY in sort.sizes}
+        free = {sort.__name__: ANY for sort in self.instance.general_sorts}
         instance = replace(self.instance, sizes={**self.instance.sizes, **free})
         return replace(self, instance=instance).ungrounded_model if free else None
 
@@ -397,7 +403,7 @@ def spec_claims(spec: type[Spec], settings: Settings, *, is_refined: bool = Fals
 
 def _large_sorts(instance: SpecInstance) -> list[str]:
     """The sorts that list ANY and are so large that a proof for any size is tried first."""
-    general = (sort for sort in instance.sorts if ANY in sort.sizes)
+    general = instance.general_sorts
     return [sort.__name__ for sort in general if len(instance.members.get(sort, ())) > _FEW]
 
 
