@@ -29,8 +29,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 pytest_plugins = ["pytester"]
 
 RELEASES = Path(__file__).parent / "testdata" / "releases"
-ALL = "7511d6a", "462b617b", "7ad01d74", "7ca1039f", "cc4b7204", "8c3f4235", "7d83de83"
-FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH = ALL
+ALL = "7511d6a", "462b617b", "7ad01d74", "7ca1039f", "cc4b7204", "8c3f4235", "7d83de83", "30e3528a"
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH = ALL
 
 
 def listed(release, file):
@@ -170,6 +170,7 @@ def schema_keys(schema, root, path="", seen=()):
         (FIFTH, "cluster"),
         (SIXTH, "cluster"),
         (SEVENTH, "cluster"),
+        *((EIGHTH, what) for what in ("cluster", "settings", "project")),
         *((release, "results") for release in ALL[1:]),
     ],
     indirect=["files"],
@@ -178,7 +179,7 @@ def test_the_schema_has_every_released_key_and_value(files, what):
     released = read_json(files / "results" / f"schema-{what}.json")
     current = json.loads(quorate("schema", what).stdout)
     released_keys = set(schema_keys(released, released))
-    assert len(released_keys) > 50
+    assert len(released_keys) > (10 if what == "project" else 50)
     lost = released_keys - set(schema_keys(current, current))
     # Any property can be required, so the schema accepts these names without listing them.
     for key in [key for key in lost if key.startswith(".survives.properties=")]:
@@ -300,6 +301,7 @@ SWEPT_COMMANDS = {
     THIRD: {"check-corosync", "check-spec"},
     FOURTH: {"check-etcd", "check-sentinel", "advise"},
     FIFTH: {"check-ansible", "check-faults", "check-kubernetes"},
+    EIGHTH: {"check-objectives"},
 }
 SWEPT_CERTIFICATES = {FIFTH: {"ansible", "faults", "kubernetes", "pcs", "powershell"}}
 
@@ -434,7 +436,7 @@ def test_certificates_of_later_releases_are_confirmed_for_their_files(files, nam
 
 
 def alerts(results):
-    """The releases had no primaryLocationLineHash, which is derived from the other fingerprint."""
+    """Leaves out primaryLocationLineHash, which releases before the eighth did not write."""
     every = ((r["ruleId"], *pair) for r in results for pair in r["partialFingerprints"].items())
     return {alert for alert in every if alert[1] != "primaryLocationLineHash"}
 
@@ -445,6 +447,7 @@ def alerts(results):
         *((SIXTH, name) for name in ("windows", "corosync", "spec", "unreadable")),
         *more([(SIXTH, "pacemaker"), (SIXTH, "etcd")]),
         *((SEVENTH, name) for name in ("accepted-fault", "other-fault", "compare")),
+        *((EIGHTH, name) for name in ("project", "settings-objectives")),
     ],
     indirect=["files"],
 )
@@ -463,6 +466,9 @@ def test_junit_names_and_sarif_fingerprints_are_kept(files, name):
     assert errors <= alerts(result for result in current if result["level"] == "error")
     assert all(result["partialFingerprints"] for result in current)
     assert alerts(current) <= alerts(released["sarif"])
+    for result in released["sarif"]:
+        if "primaryLocationLineHash" in result["partialFingerprints"]:
+            assert result["partialFingerprints"] in [one["partialFingerprints"] for one in current]
 
 
 of_seventh = pytest.mark.parametrize("files", [SEVENTH], indirect=True)
@@ -509,6 +515,28 @@ def test_a_stored_driver_gets_the_same_requests(files, option, result, code):
     )
     assert all(request in released for request in current)
     assert all(request in current for request in released)
+
+
+of_eighth = pytest.mark.parametrize("files", [EIGHTH], indirect=True)
+
+
+@of_eighth
+def test_a_stored_project_file_covers_the_same_clusters_and_specs(files):
+    run = quorate("check", files / "project" / "quorate.toml", "--json")
+    covered = {result["listed_as"]: result["baseline"] for result in json.loads(run.stdout)}
+    assert covered == {"web": False, "legacy": True, "switch": False}
+    assert "another team checks it" in run.stderr
+
+
+@of_eighth
+@pytest.mark.parametrize(
+    ("name", "claim"), [("unbounded", "receipts-are-right"), ("sliced", "one-holder")]
+)
+def test_a_stored_proof_for_any_size_is_confirmed_without_its_spec(files, name, claim):
+    run = quorate("recheck", files / "certificates" / f"spec-{name}", "--json")
+    proofs = [result for result in json.loads(run.stdout) if "any number" in result["cluster"]]
+    assert claim in {proof["claim"] for proof in proofs if proof["obligations"]}
+    assert not [proof for proof in proofs if proof["not_confirmed"] or proof["objections"]]
 
 
 # The first release
