@@ -2,6 +2,7 @@
 can inject markup."""
 
 import json
+import re
 import xml.etree.ElementTree as ET
 from dataclasses import replace
 from pathlib import Path
@@ -11,6 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 
+from quorate import __version__
 from quorate.checker.claim import Expectation
 from quorate.checker.claim_files import CLAIM_FILES, ClaimFiles
 from quorate.checker.family import Loaded
@@ -95,6 +97,12 @@ def test_sarif_has_a_kind_and_a_level_for_each_outcome(outcome):
 
 def sarif_run(*subjects):
     return json.loads(sarif(subjects))["runs"][0]
+
+
+def test_sarif_has_the_version_in_both_notations():
+    driver = sarif_run(*report())["tool"]["driver"]
+    assert driver["version"] == __version__
+    assert re.fullmatch(r"\d+\.\d+\.\d+(-dev\.\d+)?", driver["semanticVersion"])
 
 
 def test_proofs_limits_and_expected_refutations_raise_no_alert():

@@ -70,7 +70,8 @@ def sarif_text(reports: Sequence[Report], command: str = "check") -> str:
     overviews = [{"level": "note", "message": _text(overview(report))} for report in reports]
     driver = {
         "name": "quorate",
-        "semanticVersion": __version__,
+        # Semantic Versioning writes Python's 1.2.0.dev0 as 1.2.0-dev.0.
+        "semanticVersion": __version__.replace(".dev", "-dev."),
         "version": __version__,
         "rules": [*rules.values()],
     }
