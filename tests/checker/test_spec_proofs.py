@@ -7,6 +7,7 @@ from quorate.checker.claim_files import load_claims
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.specs.explicit_batch import ExplicitBatch
+from quorate.checker.specs.translations import TranslationCheck
 from quorate.report.findings import Report
 from quorate.report.text import specs
 from quorate.system import Unknown
@@ -187,7 +188,9 @@ def test_other_engines_follow_one_short_symbolic_turn(tmp_path, guard, size, eng
         turns.append(seconds)
         return Result(query, Unknown("timed out", "ic3"), seconds, {})
 
-    batch = ExplicitBatch.of(query.model(), [query], 60, lambda: None, certify=False)
+    batch = ExplicitBatch.of(
+        query.model(), [query], 60, lambda: None, TranslationCheck(lambda: None), certify=False
+    )
     result = batch.decide(query, symbolic)
     assert (result.verdict, result.answer.engine) == ("proved", engine)
     assert sum(turns) < 1

@@ -14,6 +14,7 @@ from quorate.spec.types import copied
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import evaluate, successor
 from tests.spec.compiler.agreement import module_of
+from tests.spec.compiler.constructs import PROCESS_SPEC, PROCESSES
 from tests.sweeping import one_in
 
 SHARED = """
@@ -118,41 +119,9 @@ def test_a_loop_that_reads_the_state_lazily_is_reported():
         list(Interpreter(SpecInstance(spec_of(SHARED.replace("OTHER", "pass"), body))).reachable())
 
 
-COMPILED = """
-from dataclasses import dataclass
-import quorate as q
-
-class Node(q.Sort):
-    sizes = (2,)
-
-@dataclass(frozen=True)
-class Note:
-    owner: Node | None
-    count: int
-
-class Tested(q.Spec):
-    n: int = 0
-    owner: Node | None = None
-    seen: set[Node] = set()
-
-    def acquire(self, me, cost=1):
-        if self.owner is not None:
-            yield "waiting"
-            if self.owner != me:
-                return 0
-        self.owner = me
-        return cost
-
-    @q.process
-    def run(self, me: Node):
-        a = b = 0
-BODY
-"""
-
-
 def check_compiled(body, most_states):
     """Compare all successors and errors, over every value of the hidden inputs."""
-    instance = SpecInstance(spec_of(COMPILED, body))
+    instance = SpecInstance(spec_of(PROCESS_SPEC, body))
     spec, python, sizes = compile_spec(instance), Interpreter(instance), {"Node": 2}
     (method,), (action,) = instance.actions, (spec.errors or spec).system.actions
     flag = {spec.errors.failed: {(): False}} if spec.errors else {}
@@ -175,26 +144,7 @@ def check_compiled(body, most_states):
         states += [after for after in afters if after and after not in states]
 
 
-@pytest.mark.parametrize(
-    "body",
-    [
-        "note = Note(self.owner, self.n)\nyield\nself.owner, self.n = me, note.count + 1",
-        "other = q.choose(Node)\nyield\nassert other != self.owner\nself.owner = other",
-        "for other in Node:\n    yield\n    self.owner = other",
-        "for other in Node:\n    if other != me:\n        yield\n        self.seen.add(other)",
-        "for other in [n for n in Node if n != me]:\n    yield\n    self.owner = other",
-        "for other in set(Node):\n    self.owner = other\n    yield",
-        "for a in sorted({1, 0}, reverse=True):\n    self.n = a\n    yield",
-        "for a, b in enumerate((5, 7)):\n    yield\n    self.n = a + b",
-        "own = set()\nyield\nown.add(me)\nyield\nself.seen |= own",
-        "own = {}\nyield\nown[me] = self.n\nyield\nself.n = own[me] + 1",
-        "m = 'a'\nwhile m != 'c':\n    yield\n    m = 'c' if m == 'b' else 'b'",
-        "while not (yield from self.acquire(me)):\n    yield\nyield 'in'\nself.owner = None",
-        "q.require(not any(q.at(self.run, n, 'in') for n in Node))\nyield 'in'",
-        "a = self.n\nyield\nself.n = a + 1 + sum(q.local(self.run, n, 'a') for n in Node)",
-        "match self.owner:\n    case None:\n        yield\n        self.owner = me\nself.n += 1",
-    ],
-)
+@pytest.mark.parametrize("body", PROCESSES)
 def test_compiled_steps_are_those_of_the_interpreter(body):
     check_compiled(body, 40)
 
@@ -243,4 +193,4 @@ def test_random_processes_are_compiled_faithfully(seed):
 )
 def test_the_compiler_says_what_it_cannot_compile(body, reason):
     with pytest.raises(NotCompiled, match=reason):
-        compile_spec(SpecInstance(spec_of(COMPILED, body)))
+        compile_spec(SpecInstance(spec_of(PROCESS_SPEC, body)))

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any, assert_never
 
 from quorate.analysis.inputs import read_inputs
+from quorate.checker.accept import objection_to
 from quorate.checker.any_size import AnySizeModel
 from quorate.checker.certify import further_conditions, statement
 from quorate.checker.claim import Claim, Expectation
@@ -30,6 +31,7 @@ from quorate.checker.specs.explicit_batch import method_of
 from quorate.checker.specs.files import NO_ERRORS_NEEDED, Settings, SpecScenario
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_model import PythonModel
+from quorate.checker.specs.translations import spec_of
 from quorate.checker.specs.vacuity import why_vacuous
 from quorate.checker.symmetry import are_one
 from quorate.checker.trace_lines import SCENARIO_VERSION, Families
@@ -46,6 +48,7 @@ from quorate.evidence.certificates.renewal import renewed
 from quorate.evidence.certificates.systems import UNREADABLE, StoredSystem
 from quorate.evidence.certificates.texts import json_object, json_text
 from quorate.evidence.first_order_data import StoredFirstOrderSystem, claim_data
+from quorate.evidence.translation.agreement import Disagreement
 from quorate.spec.debugger import NO_ERRORS
 from quorate.system.serialization import property_data
 
@@ -225,6 +228,9 @@ class Claims:
                     accepted = [{*own.assumptions, *python.tried} for own in (query, older)]
                     if {*statement.assumptions} not in accepted:
                         return "its assumptions differ from the current ones; prove it again"
+                    # The search relies on the compiler for the absence of errors and orders.
+                    if isinstance(objection := objection_to(model), Disagreement):
+                        return str(objection)
                     return self._key(query), python, asked.method
         return self._why_unmatched(statement)
 
@@ -315,6 +321,8 @@ class Claims:
             )
         except (ValueError, TypeError, KeyError, InputError) as error:
             return RuleComparison((*objections, f"the property can no longer be built: {error}"))
+        if mistranslation := self._mistranslation(query.claim, model):
+            return RuleComparison((*objections, str(mistranslation)))
         differences = "" if stored.text == today.text else "the system"
         outdated = []
         if differences:
@@ -334,6 +342,17 @@ class Claims:
             except EvidenceError as error:
                 objections.append(f"its lemmas are not a proof for the current model: {error}")
         return RuleComparison((*objections, *outdated), tuple(remarks), differences)
+
+    def _mistranslation(self, claim: Claim, model: Model) -> EvidenceError | None:
+        """Repeat the comparison with CPython. A disagreement at any size of a spec counts."""
+        if objection := objection_to(model):
+            return objection
+        if not isinstance(claim.scenario, SpecScenario):
+            return None
+        of_files = (other for other in self.usual if isinstance(other.scenario, SpecScenario))
+        siblings = (Query(c, QueryKind.CLAIM) for c in of_files if spec_of(c) is spec_of(claim))
+        objections = (objection_to(query.model()) for query in siblings)
+        return next((error for error in objections if isinstance(error, Disagreement)), None)
 
     @cached_property
     def _queries(self) -> Mapping[str, Sequence[Query]]:

@@ -2,10 +2,15 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cached_property
+from weakref import WeakKeyDictionary
 
 from quorate.checker.claim import Claim
+from quorate.checker.failures import what_and_where
 from quorate.checker.inferred import sources
+from quorate.checker.model import Model
 from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, QueryKind
+from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_checker import Exhausted
 from quorate.engines.spec_search.search import ENGINE as SEARCH
 from quorate.errors import EvidenceError
@@ -14,6 +19,8 @@ from quorate.evidence.first_order import AnySizeProof
 from quorate.evidence.obligation import Discharged, Obligation
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.evidence.replay import Replayer
+from quorate.evidence.translation.exploration import compare
+from quorate.spec.reading import is_users
 from quorate.system import Lemma, Property, Proved, Refuted, Sometimes, System, Unknown, Verdict
 from quorate.system.counting.bit_laws import needs_laws
 from quorate.system.transforms.reduction import reduced
@@ -125,6 +132,27 @@ def for_any_size(proof: AnySizeProof, engine: str) -> ProofFound:
     """Accept a proof that `AnySizeChecker.check` has returned."""
     names = tuple(lemma.name for lemma in proof.invariant)
     return ProofFound(names, engine, sources(proof.invariant))
+
+
+_OBJECTIONS = WeakKeyDictionary[Model, EvidenceError | None]()
+
+
+def objection_to(
+    model: Model, on_work: Callable[[], object] = lambda: None
+) -> EvidenceError | None:
+    """Compare a compiled spec with CPython, and return why no proof about it counts, if so.
+
+    The tests compare quorate's own specs, and CPython cannot run a spec without some of its guards.
+    """
+    if not (isinstance(model, SpecModel | AnySizeSpecModel) and is_users(model.instance.spec)):
+        return None
+    if model not in _OBJECTIONS and not model.translation.spec.lacks_guards:
+        try:
+            _OBJECTIONS[model] = _raised(compare, model.translation, on_work)
+        except Exception as error:
+            reason = f"the compiled spec could not be compared with Python: {what_and_where(error)}"
+            _OBJECTIONS[model] = EvidenceError(reason)
+    return _OBJECTIONS.get(model)
 
 
 def by_exhaustion(search: Exhausted, tried: tuple[str, ...]) -> ProofFound:

@@ -3,7 +3,7 @@
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from pathlib import Path
 from typing import TypeVar, assert_never
@@ -28,6 +28,7 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.size_search import SizeSearch
+from quorate.checker.specs.translations import TranslationCheck, Withdrawn
 from quorate.checker.specs.ungrounded_batch import UngroundedBatch
 from quorate.checker.trimming import trimmed
 from quorate.engines import random_walks
@@ -35,6 +36,7 @@ from quorate.errors import EvidenceError, FatalInputError
 from quorate.evidence.certificates.making import any_size_certificate, certificate
 from quorate.evidence.obligation import Discharged
 from quorate.evidence.replay import replay_refutation
+from quorate.evidence.translation.agreement import Disagreement
 from quorate.spec.compiler import NotCompiled
 from quorate.system import Always, EachStep, Property, Proved, Refuted, Sometimes, Unknown, Verdict
 from quorate.system.first_order.terms import Invariant, StepInvariant
@@ -105,20 +107,19 @@ def decide_batch(
         engines = engines or Engines()
         if isinstance(model, ChoosesEngines):
             engines = model.engines(engines)
-        checker: Checker | AnySizeProver | None = None
-        if isinstance(model, AnySizeModel):
-            checker = AnySizeProver(model, clock.remaining, suggested=discharged.cores)
-        elif not isinstance(model, PythonModel):
+        checker = None
+        if not isinstance(model, AnySizeModel | PythonModel):
             checker = Checker(model.system, clock.remaining, engines, discharged)
     except (Exception, SystemExit) as error:
         refused = _unknown("the model could not be built", error)
         yield from (Result(query, refused, clock.elapsed(), {}) for query in queries)
         return
     built()
-    explicit = ExplicitBatch.of(model, queries, seconds, built, certify=certify)
+    translations = TranslationCheck(built)
+    explicit = ExplicitBatch.of(model, queries, seconds, built, translations, certify=certify)
 
     def decide_other(query: Query) -> Result:
-        return next(decide_batch([query], seconds, certify=False, built=built))
+        return translations.noted(next(decide_batch([query], seconds, certify=False, built=built)))
 
     prover_of = cache(
         partial(AnySizeProver, remaining_seconds=clock.remaining, suggested=discharged.cores)
@@ -127,7 +128,8 @@ def decide_batch(
     def prove_in(query: Query, first_order: AnySizeModel, limit: float) -> Result:
         clock.seconds = limit
         hint = Hint(hints, query) if hints else None
-        return _for_any_size(prover_of(first_order), query, clock, hint, certify=certify)
+        result = _for_any_size(prover_of(first_order), query, clock, hint, certify=certify)
+        return translations.applied_to(result, first_order)
 
     bounds = sizes = ungrounded = None
     if isinstance(model, AnySizeSpecModel):
@@ -137,8 +139,8 @@ def decide_batch(
         ungrounded = UngroundedBatch(scenario, explicit, prove_in) if explicit else None
     for query in queries:
         hint = Hint(hints, query) if hints else None
-        if isinstance(checker, AnySizeProver):
-            prove = partial(_for_any_size, checker, query, clock, hint, certify=certify)
+        if isinstance(model, AnySizeModel):
+            prove = partial(prove_in, query, model, seconds)
             result = sizes.decide(query, prove) if sizes else prove()
         elif checker is None:
             assert ungrounded is not None
@@ -155,8 +157,12 @@ def decide_batch(
                 may_borrow=query.kind in borrowing,
                 certify=certify,
             )
-            result = explicit.decide(query, symbolic) if explicit else symbolic(seconds)
-        yield bounds.applied_to(result) if bounds else result
+            if explicit:
+                result = explicit.decide(query, symbolic)
+            else:
+                result = translations.applied_to(symbolic(seconds), model)
+        result = bounds.applied_to(result) if bounds else result
+        yield replace(result, disagreement=translations.disagreement)
 
 
 def _symbolic(
@@ -195,6 +201,9 @@ def _symbolic(
                 attempted(hint.keep, checker, claim, verdict)
         accept = checker.acceptor.by_invariant
         answer = accept(asked, verdict) if isinstance(verdict, Proved) else verdict
+    except Disagreement as error:
+        answer = Withdrawn(str(error), MODEL)
+        return Result(query, answer, clock.elapsed(), {}, disagreement=answer.reason)
     except (Exception, SystemExit) as error:
         return Result(query, _unknown(_NOT_CHECKED, error), clock.elapsed(), {})
     if isinstance(answer, Unknown) and answer.engine != MODEL and clock.remaining() <= 0:
@@ -312,6 +321,8 @@ def _spec_verdict(
             if walk is not None:
                 replay_refutation(system, walk.trace, asked)
             model.confirm(verdict.trace, asked)
+        except Disagreement:
+            raise
         except EvidenceError as error:
             return Unknown(str(error), MODEL)
     return verdict

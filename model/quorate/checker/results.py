@@ -174,6 +174,8 @@ class Result:
     is_whole: bool = False
     accepted_faults: tuple[SingleFault, ...] = ()
     lists_all_faults: bool = False
+    disagreement: str = ""
+    """How the compiled form of the claim's spec differs from CPython, if it does."""
 
     @property
     def claim(self) -> Claim:
@@ -670,6 +672,13 @@ JSON_KEYS = (
         MAYBE_TEXT,
         lambda r: r.reason or None,
         "Why the property is neither proved nor refuted.",
+    ),
+    JsonKey(
+        "disagreement",
+        TEXT,
+        lambda r: r.disagreement,
+        "How the compiled spec differs from Python. Only an explicit search can then prove it.",
+        lambda r: bool(r.disagreement),
     ),
     JsonKey("lemmas", TEXTS, lambda r: list(getattr(r.answer, "lemmas", ()))),
     JsonKey(

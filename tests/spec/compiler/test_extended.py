@@ -7,145 +7,20 @@ import pytest
 from quorate.errors import InputError
 from quorate.spec.instance import SpecInstance
 from tests.spec.compiler.agreement import ExtendedAgreement, module_of
+from tests.spec.compiler.constructs import (
+    EXTENDED_PROCESSES,
+    FILTERS,
+    LISTS,
+    LOOPS,
+    PROPERTIES,
+    RECORDS,
+    SETS_OF_INTS,
+    UNKNOWN_ORDERS,
+)
 from tests.spec.compiler.specs import EXTENDED_HEAD, instance_of, random_state, text_of
 from tests.sweeping import TIMES
 
 pytestmark = pytest.mark.slow
-
-LISTS = [
-    "self.total = self.xs[self.x - 1]",
-    "self.xs[self.x - 1] += 1",
-    "self.xs[0], self.xs[-1] = self.xs[-1], self.xs[0]",
-    "self.ys = self.xs[self.x - 1 : self.y]",
-    "self.xs[self.x : self.y] = self.ys",
-    "del self.xs[self.x :]\ndel self.xs[0]",
-    "self.xs.insert(self.x * 2, 5)",
-    "self.total = self.xs.pop(self.x) - self.xs.pop()",
-    "self.xs.remove(self.x)",
-    "self.total = self.xs.index(self.x) + self.xs.count(1)",
-    "own = self.xs\nown += own",
-    "old = self.xs\nself.xs = [3]\nself.ys = old + self.xs",
-    "self.xs = [0, *self.xs[::-1], *self.other]",
-    "self.items = self.xs + [1]",
-    "self.items = self.items[::-1]\nself.row = self.row[::-1] + (1, 2)[::-1]",
-    "self.xs = [self.y] * self.total",
-    "self.xs = [i * e for i, e in enumerate(reversed(self.xs), 1)]",
-    "self.xs = [a - b for a, b in zip(self.xs, self.ys)]",
-    "self.xs = [*range(self.total, -1, -1), *range(self.x, self.total)]",
-    "self.total = max(self.xs) - min(self.ys, default=5) + sum(self.xs)",
-    "self.total = q.choose(self.xs)",
-    "self.total, *self.ys, self.x = self.xs",
-    "self.x, self.y = self.xs",
-    "self.waiting.appendleft(n)\nself.owner = self.waiting.pop()",
-    "self.waiting.append(self.waiting.popleft())",
-    "self.mail.append(self.mail.pop(0).reply())",
-    "self.holes.append(self.holes[0] + 1)",
-    "self.points.append(self.points[-1]._replace(x=3))",
-    "self.row += (1,)\nself.row = self.row[1:] if yes else ()",
-    "self.rows.append(tuple(self.xs))\nself.row = self.rows.pop(0)",
-    "self.lists[n] = self.lists[m][:1]\nself.lists[m].append(1)",
-    "self.batches.setdefault(self.x, []).append(1)",
-    "self.xs = list(self.batches.pop(self.x, []))",
-    "self.backup = self.backup[1:] if self.backup else self.xs.copy()",
-    "self.total = len(self.backup)",
-]
-FILTERS = [
-    "self.ys = [e for e in self.xs[1:] if e > 0] if self.xs else []",
-    "self.ys = [i for i in range(self.x) if i != 1] if self.x > 0 else []",
-    "self.ys = self.xs and [e for e in self.xs[1:] if e] or []",
-    "k = []\nif self.xs:\n    self.xs.pop(0)\n    k = [e for e in self.xs if e]\nself.ys = k",
-    "self.lists = {v: [e for e in self.lists[v] if e > 1] for v in Node}",
-    "self.xs = [e for e in self.xs if e != self.x]",
-    "self.xs[:] = [2 // e for e in self.xs if e < 2]",
-    "self.xs = [e for e in self.xs if e] + [0]",
-    "self.xs = [*[e for e in self.xs if e]][:1]",
-    "self.waiting = deque(v for v in self.waiting if v != n)",
-    "self.row = tuple(i for i in range(-1, self.total) if i)",
-    "kept = [e for e in self.xs if e]\nself.total = len(kept)\nself.ys = kept",
-    "self.total = [e for e in self.xs if e > 0][-1]",
-    "self.x, self.y = [e for e in self.xs if e]",
-    "for v in self.a:\n    self.lists[v] = [e for e in self.lists[v] if e > 1]",
-    "for e in [e for e in self.xs if e]:\n    self.total = e\n    break",
-    "kept = [v for v in self.a]\nsame = kept\nsame.append(n)\nself.total = kept.count(n)",
-    "kept = [e for e in self.xs if e]\nif yes:\n    kept += [5]\nself.total = sum(kept)",
-]
-LOOPS = [
-    "self.xs = k = list(self.ys)\nfor e in list(k):\n    self.xs.append(e)",
-    "for e in self.xs:\n    self.ys.append(e + 1)\n    self.total += e",
-    "for e in self.xs:\n    if e:\n        self.ys.append(e)",
-    "for e in self.xs:\n    self.batches[self.x].append(e)",
-    "new = []\nfor e in self.xs:\n    if e:\n        new.append(e)\nself.xs = new",
-    "for e in self.lists[m][1:]:\n    self.lists[n].append(e)",
-    "for v in self.a:\n    for e in self.xs:\n        self.lists[v].append(e)",
-    "new = [0]\nfor e in self.xs:\n    new.append(-e)\nself.xs = new",
-    "new = []\nfor v in Node:\n    for e in self.lists[v]:\n        new.append(e)\n"
-    "self.total = sum(new)",
-    "for i in range(self.x, len(self.xs)):\n    self.ys.append(self.xs[i])",
-    "for v in self.waiting:\n    self.count[v] += 1",
-    "for i, v in enumerate(self.waiting):\n    self.slots[i] = v",
-    "for i, e in enumerate(self.xs):\n    if e > 0:\n        del self.xs[i]\n        break\n"
-    "else:\n    self.flag = True",
-    "for e in reversed(self.xs):\n    if e > 0:\n        break\nelse:\n    return\nself.total = e",
-    "for e in self.xs:\n    if e > 0:\n        return\n    assert e > 0",
-    "for e in self.xs:\n    q.require(e > 0 or e == -1)\n    assert e == 2",
-    "for e in self.xs:\n    q.require(e)\n    if 2 // (e + 1):\n        self.x = e\n        break",
-    "for a in self.xs:\n    for b in self.ys:\n        if a < b:\n            self.total = a + b\n"
-    "            return",
-    "for v in Node:\n    for e in self.lists[v]:\n        if e:\n            self.count[v] = e\n"
-    "            break",
-    "for a, b in itertools.combinations(self.xs, 2):\n    self.total += a - b",
-]
-SETS_OF_INTS = [
-    "self.ids = {e + 1 for e in self.ids} - set(self.xs)",
-    "self.ids.remove(self.total)",
-    "self.total = len(self.ids | {1}) + sum(self.ids) + max(self.ids)",
-    "self.tagged.add((n, self.maybe))\nself.total = len(self.tagged)",
-    "self.slots[len(self.slots)] = self.slots.pop(self.x)",
-    "(self.total,) = self.ids",
-    "a, b = self.ids\nself.total = a + b",
-    "a, b = sorted(self.ids, reverse=True)\nself.total = a - b",
-]
-RECORDS = [
-    "self.cell.val += self.cell.bump(2)",
-    "own = self.cells[n]\nself.cells[m].bump()\nown.past += [own.val]",
-    "old = self.cell\nself.cell = Cell(peers={n})\nself.total = old.val + len(old.peers)",
-    "old = self.cell.past\nself.cell.past = []\nself.xs = list(old)",
-    "new = Cell()\nsame = new\nsame.peers.add(n)\nself.cell = new",
-    "bump = Cell().bump\nbump()\nself.total = bump()",
-    "for own in self.cells.values():\n    own.past.append(own.bump())",
-    "for v in self.a:\n    self.cells[v].val = len(self.cells[n].peers)",
-    "for v in self.a:\n    self.cell.val += 1\n    self.cell.peers.add(v)",
-    "for e in self.cell.past:\n    self.cell.val -= e",
-    "(self.cell if yes else self.cells[n]).val = 5",
-    "self.job.cost += 1",
-    "self.job = replace(self.job, done=True) if self.job else Job()",
-    "match self.job:\n    case Job(False, cost) as own:\n        own.done = cost > 0",
-    "self.jobs.setdefault(self.x, Job()).done = True",
-    "self.flag = self.jobs.pop(self.x).done",
-    "self.flag = any(a == b for a, b in itertools.combinations(self.cells.values(), 2))",
-    "q.choose(self.jobs.values()).cost = 2",
-    "self.desk.next = replace(self.desk.job)\nself.desk.job.done ^= True",
-]
-PROPERTIES = [
-    "self.xs[:1] == self.ys[-1:]",
-    "self.xs <= self.ys",
-    "self.row < (1, 0) or self.row == self.xs",
-    "self.row in self.rows",
-    "sorted(self.xs) == self.xs",
-    "self.points != sorted(self.points)",
-    "len(set(self.mail)) == len(self.mail)",
-    "len(set(self.xs)) == 2",
-    "all(self.xs[i] == self.ys[i] for i in range(len(self.xs)))",
-    "any(1 // max(e, 0) >= 0 for e in self.xs)",
-    "any(1 // max(e, 0) >= 0 for e in (self.xs if yes else self.row))",
-    "any(a // b for a in self.xs for b in self.ys)",
-    "all(a < b for a, b in itertools.pairwise(self.xs))",
-    "all(a < b for a, b in itertools.combinations(sorted(self.ids), 2))",
-    "all(a.val != b.val for a, b in itertools.combinations(self.cells.values(), 2))",
-    "any(a in self.peers[b] for a, b in itertools.combinations(Node, 2))",
-    "self.has_peer(self.waiting, n)",
-    "self.job == self.desk.next or self.job in self.jobs.values()",
-]
 
 
 def agreement_for(*parts, exact=True):
@@ -172,40 +47,12 @@ def test_a_property_is_that_of_cpython(result):
     check_random_states(agreement_for("pass", result))
 
 
-@pytest.mark.parametrize(
-    "body",
-    [
-        "self.xs = [a - b for a, b in zip(self.xs, self.ys, strict=yes)]",
-        "self.flag = any(a != b for a, b in zip(self.xs, self.ys, strict=True))",
-        "self.flag = self.ids.isdisjoint(2 // e for e in self.xs)",
-        "self.xs, self.ys = [1], [2] * (self.y + 1)\n"
-        "if any(a != b for a, b in zip(self.xs, self.ys, strict=True)):\n"
-        "    self.total = 0 if len(self.ys) == len(self.xs) else 1",
-        "a, b = self.ids\nself.total = a - b",
-        "self.flag = all(a < b for a, b in itertools.combinations(self.ids, 2))",
-        "self.flag = any(a // b for a, b in itertools.combinations(self.xs, 2))",
-        "self.flag = any(2 // e for e in sorted(self.ids, reverse=True))",
-        "for e in sorted(self.ids, reverse=True):\n    if e:\n        break\n    raise ValueError",
-    ],
-)
+@pytest.mark.parametrize("body", UNKNOWN_ORDERS)
 def test_an_unknown_order_or_an_early_exit_includes_the_step_of_cpython(body):
     check_random_states(agreement_for(body, exact=False))
 
 
-@pytest.mark.parametrize(
-    "body",
-    [
-        "old = list(self.xs)\nyield\nold.append(2)\nyield\nself.xs = old",
-        "for e in list(self.xs):\n    yield\n    self.ys.append(e)",
-        "for i in range(len(self.xs)):\n    yield\n    self.xs[i] += 1",
-        "own = Cell()\nyield\nown.past.append(own.bump())\nyield\nself.cell = own",
-        "kept = [e for e in self.xs if e]\nyield\nself.ys = kept",
-        "self.xs.clear()\nyield\n"
-        "k = [e for e in self.xs[1:] if e] if self.xs else []\nyield\nself.ys = k",
-        "seen = set(self.xs)\nyield\nself.ids |= seen",
-        "old = self.row\nyield\nself.row = (*old, 2)",
-    ],
-)
+@pytest.mark.parametrize("body", EXTENDED_PROCESSES)
 def test_a_process_keeps_its_variables(body):
     agreement_for(body, "True", "q.process").check_reachable(6)
 

@@ -93,11 +93,17 @@ class Reply:
     situation: str
     induction: InductionCounterexample | None = None
     rendered: Rendered | None = None
+    disagreement: str = ""
 
     @classmethod
     def of(cls, result: Result) -> "Reply":
         return cls(
-            result.answer, result.seconds, result.certificate, result.situation, result.induction
+            result.answer,
+            result.seconds,
+            result.certificate,
+            result.situation,
+            result.induction,
+            disagreement=result.disagreement,
         )
 
     def about(self, query: Query) -> Result:
@@ -110,6 +116,7 @@ class Reply:
             situation=self.situation,
             induction=self.induction,
             rendered=self.rendered,
+            disagreement=self.disagreement,
         )
 
 

@@ -8,6 +8,7 @@ import math
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 
 from quorate.checker.accept import by_exhaustion, for_any_size
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
@@ -25,6 +26,7 @@ from quorate.checker.specs.model import SpecModel, for_some
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, refuted_in_few_rounds
 from quorate.checker.specs.python_checker import WALKING_SHARE, Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
+from quorate.checker.specs.translations import TranslationCheck, Withdrawn
 from quorate.engines.spec_search.search import ENGINE
 from quorate.errors import InputError
 from quorate.evidence.certificates.making import search_certificate
@@ -50,9 +52,8 @@ _FOR_PROCESSES = 2.0
 """The search starts with these seconds if there are processes, whose long traces slow solvers."""
 SHARE = 1 / 2
 """Of the time of one query, which the search gets for all queries about a compiled spec."""
-CHECKING, WARNING, SHORTENING = 500, 5000, 20_000
-"""The calls of a search that checks a proof, that looks for a deadlock to warn of, and
-that looks for a shorter run."""
+WARNING, SHORTENING = 5000, 20_000
+"""The calls of a search for a deadlock to warn of, and of a search for a shorter trace."""
 
 
 @dataclass
@@ -63,6 +64,7 @@ class ExplicitBatch:
     python: PythonChecker
     seconds: float
     begins: Callable[[], object]
+    translations: TranslationCheck
     certify: bool
     dependent: Sequence[str] = ()
     """The properties whose proofs rely on this batch's no-errors, which the search checks too."""
@@ -80,6 +82,7 @@ class ExplicitBatch:
         queries: Sequence[Query],
         seconds: float,
         begins: Callable[[], object],
+        translations: TranslationCheck,
         *,
         certify: bool,
     ) -> "ExplicitBatch | None":
@@ -97,12 +100,12 @@ class ExplicitBatch:
         wanted = [*dict.fromkeys((*map(method_of, queries), *dependent))]
         python = model.python if isinstance(model, SpecModel) else model
         checker = PythonChecker(python, wanted, decisive)
-        batch = cls(checker, seconds, begins, certify, dependent)
+        batch = cls(checker, seconds, begins, translations, certify, dependent)
         live = [name for name in map(method_of, queries) if batch._is_liveness(name)]
         if live and python.is_compiled:
             live += [name for name in map(method_of, queries) if name == NO_DEADLOCK]
             checker = PythonChecker(python, live, [name for name in live if name in decisive])
-            batch._liveness = cls(checker, seconds, begins, certify)
+            batch._liveness = cls(checker, seconds, begins, translations, certify)
         return batch
 
     def checker_of(self, query: Query) -> PythonChecker:
@@ -116,7 +119,9 @@ class ExplicitBatch:
     def decide(self, query: Query, symbolic: Callable[[float], Result]) -> Result:
         """Decides one query. `symbolic` answers the query within so many seconds."""
         started = time.monotonic()
-        result = self._decided(query, symbolic)
+        result = self.translations.applied_to(self._decided(query, symbolic), query.model())
+        if isinstance(result.answer, Withdrawn):
+            result = self._without_compiler(result)
         if is_open(result) and isinstance(model := query.model(), SpecModel):
             self.begins()
             result = with_failed_step(result, model.compiled, model.grounding.sizes, self.seconds)
@@ -139,7 +144,7 @@ class ExplicitBatch:
         for result in self._turns(query, symbolic):
             if not result.is_undecided or result.answer.engine == MODEL:
                 break
-        return result if result.answer.engine == ENGINE else self._compared(query, result)
+        return result if result.answer.engine == ENGINE else self._shortened(query, result)
 
     def _turns(self, query: Query, symbolic: Callable[[float], Result]) -> Iterator[Result]:
         """Yield the result of each attempt. The last result says best why a query is undecided."""
@@ -207,7 +212,8 @@ class ExplicitBatch:
         # The prover keeps its lemmas for the next query.
         self._any_size = self._any_size or AnySizeProver(general, remaining)
         self._any_size.remaining_seconds = remaining
-        return _proved(self._any_size, query, general.property_of(method_of(query)))
+        result = _proved(self._any_size, query, general.property_of(method_of(query)))
+        return self.translations.applied_to(result, self._any_size.model)
 
     def _deadlock_warning(self, query: Query) -> Result:
         """Search briefly, and then try a proof."""
@@ -216,19 +222,26 @@ class ExplicitBatch:
             return result
         return without_deadlock(query, model.compiled, model.grounding.sizes) or result
 
-    def _compared(self, query: Query, result: Result) -> Result:
-        """A proof about what the compiler has made must not contradict a brief search, which would
-        notice a step that is missing there. A run may have a shorter one."""
+    def _without_compiler(self, withdrawn: Result) -> Result:
+        """Decide a query by a search that takes nothing on the compiler's word."""
+        query, plain = withdrawn.query, self._plain
+        result = plain.searched_up_to(query, SHARE * self.seconds, walks=True)
+        if result.trace is not None:
+            return result
+        # If the compiler saw no possible error, then no other claim would report one.
+        is_safe = query.claim.provided or isinstance(plain.python.verdict(NO_ERRORS), Exhausted)
+        return result if is_safe and not result.is_undecided else withdrawn
+
+    @cached_property
+    def _plain(self) -> "ExplicitBatch":
+        checker = self.python.uncompiled()
+        return ExplicitBatch(
+            checker, self.seconds, self.begins, self.translations, self.certify, self.dependent
+        )
+
+    def _shortened(self, query: Query, result: Result) -> Result:
+        """Search briefly for a shorter counterexample than that of the symbolic engines."""
         answer = result.answer
-        if isinstance(answer, ProofFound):
-            found = self._searched(query, self.seconds, CHECKING)
-            if found.trace is not None:
-                reason = (
-                    f"PYTHON DISAGREES with the proof, in a trace of {len(found.trace)} steps. "
-                    "This is a bug in quorate; do not trust any verdict for this spec, and "
-                    "please report it"
-                )
-                return replace(result, answer=Unknown(reason, MODEL), certificate={})
         is_finite = isinstance(answer, Refuted) and answer.trace.loop_start is None
         if (
             isinstance(answer, Refuted)

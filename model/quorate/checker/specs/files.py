@@ -314,8 +314,12 @@ class SpecScenario:
 
     def model(self) -> Model:
         if self.is_for_any_size:
-            return self.first_order_model()
+            return self._any_size_model
         return self._python if self.not_compiled else self._model
+
+    @cached_property
+    def _any_size_model(self) -> AnySizeSpecModel:
+        return self.first_order_model()
 
     @cached_property
     def _python(self) -> PythonModel:

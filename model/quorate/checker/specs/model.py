@@ -18,6 +18,7 @@ from quorate.checker.specs.python_model import PythonModel, is_python_trace
 from quorate.errors import EvidenceError, InputError, Place
 from quorate.evidence import spec_replay
 from quorate.evidence.replay import first_state
+from quorate.evidence.translation.agreement import Disagreement, Translation
 from quorate.spec.compiler import (
     CompiledSpec,
     NotCompiled,
@@ -115,6 +116,12 @@ class SpecModel:
     @property
     def system(self) -> System:
         return self.grounding.system
+
+    @cached_property
+    def translation(self) -> Translation:
+        spec = self.compiled
+        system = spec.errors.system if self.errors and spec.errors else spec.system
+        return Translation(spec, system, grounding=self.grounding, is_for_errors=self.errors)
 
     def engines(self, default: Engines) -> Engines:
         spec = self.compiled
@@ -245,10 +252,7 @@ class SpecModel:
         except spec_replay.UndefinedProperty:
             raise
         except EvidenceError as error:
-            raise EvidenceError(
-                f"PYTHON DISAGREES with the trace that was found: {error}. This is a bug in "
-                "quorate; do not trust any verdict for this spec, and please report it"
-            ) from None
+            raise Disagreement(f"a trace that was found is invalid, because {error}") from None
 
     def _has_failed(self, trace: Trace) -> bool:
         errors = self.compiled.errors if self.errors else None

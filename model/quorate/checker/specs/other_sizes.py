@@ -13,6 +13,7 @@ from quorate.checker.specs.python_checker import PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError
+from quorate.evidence.translation.agreement import Translation
 from quorate.spec.compiler import CompiledSpec, NotCompiled
 from quorate.spec.compiler.blockers import blocker_for
 from quorate.spec.compiler.slicing import Slice
@@ -86,6 +87,13 @@ class AnySizeSpecModel(AnySizeModel):
     def whole_spec(self) -> CompiledSpec | None:
         """The compiled spec, unless part of it was left out."""
         return self.spec if self.slice is None or self.slice.is_whole else None
+
+    @cached_property
+    def translation(self) -> Translation:
+        assert self.spec is not None
+        return Translation(
+            self.spec, self.first_order, self.slice, is_for_errors=NO_ERRORS in self.properties
+        )
 
     def can_prove(self, name: str) -> bool:
         """Whether the system's property of this name is that of the whole spec."""

@@ -61,6 +61,11 @@ class PythonChecker:
         self._limit_with_walks, self._until_walks = 0.0, countdown(0)
         self._walker: Walker | None = None
 
+    def uncompiled(self) -> "PythonChecker":
+        """Return a new search that treats the spec as plain Python, and also looks for errors."""
+        wanted = [*dict.fromkeys((*self._wanted, NO_ERRORS))]
+        return PythonChecker(PythonModel(self.model.source), wanted, self._decisive)
+
     def search(
         self,
         remaining_seconds: Callable[[], float],
@@ -268,7 +273,7 @@ class PythonChecker:
             try:
                 trace = self.model.trace(found)
                 self.model.confirm(trace, name)
-            except (EvidenceError, SpecError) as error:
+            except (EvidenceError, InputError, SpecError) as error:
                 reason = (
                     f"the counterexample could not be replayed ({error}); make sure that the spec "
                     "depends only on its state, and not on the iteration order of a set"

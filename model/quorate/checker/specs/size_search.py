@@ -16,6 +16,7 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import SMALL_SIZES, AnySizeSpecModel, with_sizes
 from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
+from quorate.checker.specs.translations import Withdrawn
 from quorate.engines import bmc, random_walks
 from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError, Place
@@ -69,22 +70,16 @@ class SizeSearch:
     def _decided(self, query: Query, method: str, prove: Callable[[], Result]) -> Result:
         model = self._model
         assert model.spec is not None
-        if model.slice:
-            # Running the whole spec also checks that the slice has lost none of its first steps.
-            for row in map(self._row, SMALL_SIZES):
-                remaining = countdown(self._seconds / 8 / len(SMALL_SIZES))
-                if found := self._searched(method, row, remaining, _BRIEFLY):
-                    return self._refuted(query, row, found)
-            # If another claim needs the longer search, then this one gets its benefit too.
-            is_needed = not model.refusals.keys().isdisjoint(self._methods)
-            if is_needed and (refuted := self._refutation(query, {})):
+        # If another claim needs the search, then this one gets its benefit too.
+        if not model.refusals.keys().isdisjoint(self._methods):
+            if refuted := self._refutation(query, {}):
                 return refuted
             self._begins()
         result = prove()
         if is_open(result):
             self._begins()
             result = with_failed_step(result, model.spec, model.fixed, self._seconds)
-        elif method not in model.refusals:
+        elif not (method in model.refusals or isinstance(result.answer, Withdrawn)):
             return result
         refuted = self._refutation(
             query, result.induction.data["sizes"] if result.induction else {}

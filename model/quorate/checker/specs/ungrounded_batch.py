@@ -24,6 +24,7 @@ from quorate.checker.specs.explicit_batch import (
 )
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
+from quorate.checker.specs.translations import Withdrawn
 from quorate.engines.spec_search.search import ENGINE
 from quorate.spec.debugger import NO_ERRORS
 from quorate.system import Unknown
@@ -56,7 +57,8 @@ class UngroundedBatch:
             if proof and not proof.is_undecided:
                 return proof
             if query.claim.is_warning and (spec := scenario.ungrounded_model.whole_spec):
-                return without_deadlock(query, spec, scenario.ungrounded_model.fixed) or result
+                proof = without_deadlock(query, spec, scenario.ungrounded_model.fixed)
+                return search.translations.applied_to(proof or result, scenario.ungrounded_model)
             if query.expectation is Expectation.OPEN:  # A warning is not worth the whole search.
                 return result
         result = search.searched_up_to(query, search.seconds, walks=True)
@@ -94,7 +96,7 @@ class UngroundedBatch:
 
     def _combined(self, searched: Result, proof: Result) -> Result:
         """Return the proof, or else say why both the search and the proof have failed."""
-        if not proof.is_undecided:
+        if not proof.is_undecided or isinstance(proof.answer, Withdrawn):
             return proof
         model = self.scenario.ungrounded_model
         if model.whole_spec is None:

@@ -408,11 +408,14 @@ def _finding(mark: Mark, text: str, results: Sequence[Result]) -> Finding:
 def _warnings(results: Sequence[Result]) -> Iterator[Finding]:
     """Yield the warnings about one spec."""
     obstacles = {result.reason for result in results if result.mark is Mark.UNKNOWN}
+    if (disagreement := results[0].disagreement) and disagreement not in obstacles:
+        yield _finding(Mark.WARNING, f"{disagreement}.", results[:1])
     for result in results:
         if is_deadlock(result):
             yield _finding(Mark.WARNING, _deadlock(result), [result])
         elif (
             _is_cut_short(result)
+            and not disagreement
             and Mark.worst(results) is not Mark.FAIL
             and result.reason not in obstacles
         ):

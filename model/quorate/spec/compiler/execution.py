@@ -116,6 +116,15 @@ class _Move:
     writes: int
 
 
+@dataclass(frozen=True)
+class Paths:
+    """The ways through a method, for tests to cover. The variables of loops are free in them."""
+
+    branches: list[Term]
+    exits: list[tuple[Term, ...]]
+    """For each `require` or error, the conditions on which the call ends there."""
+
+
 class Execution:
     """The state of a method's symbolic execution. `guards` hold if the method runs to its end. One
     of the `errors` holds if it raises. The name of each constant that the method reads is added to
@@ -131,6 +140,7 @@ class Execution:
         self.store = store
         self.may_change_state = may_change_state
         self.path = TRUE
+        self.paths = Paths([], [])
         self.facts: frozenset[Term] = frozenset()
         self.guards: list[Term] = []
         self.errors: list[Term] = []
@@ -212,6 +222,7 @@ class Execution:
             self._guard(not_(condition))
 
     def _guard(self, condition: Term) -> None:
+        self.paths.exits.append((*self.guards, self.path, not_(condition)))
         self.guards.append(fo.implies(self.path, condition))
         self.facts = self.facts.union(logic.consequences(condition))
 
@@ -230,6 +241,7 @@ class Execution:
         for taken, arm in ((condition, then), (not_(condition), otherwise)):
             self.store = dict(before)
             self.assume(taken)
+            self.paths.branches.append(self.path)
             results.append(arm() or NOTHING)
             stores.append(self.store)
             self.path, self.facts = path, facts

@@ -53,7 +53,7 @@ from quorate.spec.types import (
     UnionType,
 )
 from quorate.system.first_order import terms as fo
-from quorate.system.first_order.evaluation import is_listed, value_at
+from quorate.system.first_order.evaluation import SparseTable, is_listed, value_at
 from quorate.system.first_order.terms import FALSE, TRUE, Scalar, Symbol, Term, and_, if_, not_, or_
 
 Row: TypeAlias = tuple[Scalar, ...]
@@ -115,8 +115,13 @@ def _encoded(value: Any, kind: Kind) -> Any:
 
 
 def _put(tables: Tables, symbol: Symbol, row: Row, value: Scalar) -> None:
-    if is_listed(symbol, value):
-        tables.setdefault(symbol, {})[row] = value
+    table = tables.setdefault(symbol, {})
+    if value != table.default if isinstance(table, SparseTable) else is_listed(symbol, value):
+        table[row] = value
+
+
+def _is_sparse(relation: Symbol, tables: fo.Interpretation) -> bool:
+    return relation.is_sparse or isinstance(tables.get(relation), SparseTable)
 
 
 def _decoded(value: Any, kind: Kind, members: Members) -> Any:
@@ -164,6 +169,10 @@ class Layout(ABC):
     @abstractmethod
     def spellings(self) -> dict[Symbol, str]:
         """The layout's symbols, each with the Python that reads it."""
+
+    @cached_property
+    def symbols(self) -> tuple[Symbol, ...]:
+        return tuple(self.spellings())
 
     @abstractmethod
     def read(self, keys: tuple[Term, ...]) -> Value: ...
@@ -429,10 +438,10 @@ class Table:
         return self._items[key]  # type: ignore[no-any-return]
 
     def items_to_encode(
-        self, present: Iterable[Any], members: Members
+        self, present: Iterable[Any], tables: Tables, members: Members
     ) -> Iterator[tuple[Row, Any]]:
         """Yield all possible items with their rows, or in a sparse table those present."""
-        if not (self.relation and self.relation.is_sparse):
+        if not (self.relation and _is_sparse(self.relation, tables)):
             yield from self.items(members)
             return
         for item in present:
@@ -443,7 +452,7 @@ class Table:
         self, row: Row, tables: fo.Interpretation, members: Members
     ) -> Iterator[tuple[Row, Any]]:
         relation = self.relation
-        if not (relation and relation.is_sparse):
+        if not (relation and _is_sparse(relation, tables)):
             every = self.items(members)
             yield from (pair for pair in every if not relation or tables[relation][row + pair[0]])
             return
@@ -508,7 +517,7 @@ class ContainerLayout(Layout):
     def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
         present = () if value is ABSENT else value
         for table in self.tables:
-            for key, item in table.items_to_encode(present, members):
+            for key, item in table.items_to_encode(present, tables, members):
                 has = item in present
                 if table.relation:
                     _put(tables, table.relation, row + key, has)

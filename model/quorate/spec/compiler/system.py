@@ -13,7 +13,7 @@ from quorate.errors import InputError, Place
 from quorate.spec import language, types
 from quorate.spec.compiler import cache, layout, library, logic, type_rules, values
 from quorate.spec.compiler.constants import Constants, NewString
-from quorate.spec.compiler.execution import Execution, Root
+from quorate.spec.compiler.execution import Execution, Paths, Root
 from quorate.spec.compiler.expressions import SpecObject, Unroll
 from quorate.spec.compiler.layout import IsTotal, Layout, Position, Tables
 from quorate.spec.compiler.process_state import ProcessLayout, ProcessState, ProcessType
@@ -146,6 +146,32 @@ class CompiledSpec:
     def has_suspected_errors(self) -> bool:
         """Whether a step may be missing because of an error that an early exit can skip."""
         return self._compiler.constants.has_suspected_errors
+
+    @property
+    def lacks_guards(self) -> bool:
+        """Whether some requirements were left out on purpose."""
+        return bool(self._compiler.without)
+
+    @property
+    def paths(self) -> Mapping[str, Paths]:
+        return self._compiler.paths
+
+    @property
+    def init_guard(self) -> tuple[Term, Mapping[str, Layout]]:
+        """What `init` requires, and the layouts of the attributes and parameters that it reads."""
+        return self._compiler.init_guard
+
+    @property
+    def layouts(self) -> Mapping[str, Layout]:
+        """The layout of each attribute that has symbols."""
+        return self._compiler.layouts
+
+    def parameter_layouts(self, method: str) -> Mapping[str, Layout]:
+        return self._compiler.parameters.get(method, {})
+
+    def compiled_type(self, declared: Type) -> Type:
+        """Return the type as the layouts see it, in which `str` has only the spec's strings."""
+        return self._compiler.constants.finite(declared)
 
     def parameter_symbols(self, action: str, parameters: Sequence[str]) -> list[Symbol]:
         """Return the symbols that encode these parameters of an action."""
@@ -291,6 +317,8 @@ class Compiler:
         self.parameters: dict[str, dict[str, Layout]] = {}
         self.requirements: dict[Place, Requirement] = {}
         self.uncompiled: dict[str, NotCompiled] = {}
+        self.paths: dict[str, Paths] = {}
+        self.init_guard: tuple[Term, Mapping[str, Layout]] = TRUE, {}
         self._constant_keys: dict[str, Hashable] = {}
         """For each constant with a value, all that its symbolic value depends on."""
         self._constants_read: set[str] = set()
@@ -470,6 +498,7 @@ class Compiler:
             else:
                 result = statements.call(method.function, [spec, *after], arguments)
             self._add_requirements(method, statements.requirements.items())
+            self.paths[method.name] = execution.paths
             if execution.choices:
                 self.choosing.add(method.name)
             if execution.may_change_state:
@@ -685,6 +714,7 @@ class Compiler:
         if full - total:
             self.requirements = requirements
             return self._initial(total | full)
+        self.init_guard = guard, inputs
         copies, equations = _copies(inputs), []
         copies |= {_identity(pick): _identity(pick) for pick in execution.picks}
         renamed: dict[Symbol, Term] = {}

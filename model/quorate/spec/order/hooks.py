@@ -313,7 +313,8 @@ class Hooks:
         if isinstance(function, type):
             function = function.__init__  # type: ignore[misc]
         if code := getattr(function, "__code__", None):
-            is_generated = code.co_name.startswith("__") and code.co_filename.startswith("<")
+            # A named tuple's __new__ is a renamed lambda.
+            is_generated = function.__name__.startswith("__") and code.co_filename.startswith("<")
             if is_generated or id(code) in self.codes:
                 return False
             module = getattr(function, "__globals__", {}).get("__name__", "__main__")

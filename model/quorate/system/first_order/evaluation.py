@@ -1,8 +1,10 @@
 """The values of first-order terms in one interpretation, without a solver."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from itertools import product
-from typing import Any, assert_never
+from math import prod
+from typing import Any, NoReturn
 
 from quorate.system.first_order.terms import (
     Interpretation,
@@ -28,64 +30,110 @@ def evaluate(
     """The value of a term under an interpretation. `variables` has the values of the free
     variables. A symbol that is applied outside its bounds has one of its other values: formulas do
     not depend on which."""
-    variables = variables or {}
-    done: dict[Term, Any] = dict(variables)
+    return Scope(Evaluation(interpretation, sizes, window), variables or {})[term]
 
-    def visit(term: Term) -> Any:
-        if term not in done:
-            done[term] = compute(term)
-        return done[term]
 
-    def instances(term: Term) -> Iterator[Any]:
-        bound, body = term.arguments
-        for value in values(bound.domain, sizes, window):
-            yield evaluate(body, interpretation, sizes, {**variables, bound: value}, window)
+class SparseTable(dict[tuple[Scalar, ...], Scalar]):
+    """A table that lists only the rows at which its symbol does not have the default value."""
 
-    def compute(term: Term) -> Any:
-        arguments = map(visit, term.arguments)
-        match term.op:
-            case Op.LITERAL:
-                return term.data
-            case Op.VARIABLE:
-                raise KeyError(f"the variable {term.data} has no value")
-            case Op.APPLY:
-                return value_at(interpretation, term.data, tuple(arguments))
-            case Op.NOT:
-                return not next(arguments)
-            case Op.AND:
-                return all(arguments)
-            case Op.OR:
-                return any(arguments)
-            case Op.IF:
-                return visit(term.arguments[1 if next(arguments) else 2])
-            case Op.EQUAL:
-                return next(arguments) == next(arguments)
-            case Op.LESS:
-                return next(arguments) < next(arguments)
-            case Op.ADD:
-                return sum(arguments)
-            case Op.MULTIPLY:
-                return next(arguments) * next(arguments)
-            case Op.DIVIDE:
-                dividend, divisor = arguments
-                return dividend // divisor if divisor else 0
-            case Op.SOME:
-                return next(arguments)
-            case Op.OR_ELSE:
-                return next((value for value in arguments if value is not None), None)
-            case Op.FORALL:
-                return all(instances(term))
-            case Op.EXISTS:
-                return any(instances(term))
-            case Op.SUM:
-                return sum(instances(term))
-            case Op.MIN | Op.MAX:
-                present = (value for value in instances(term) if value is not None)
-                return (min if term.op is Op.MIN else max)(present, default=None)
-            case _:
-                assert_never(term.op)
+    def __init__(
+        self, symbol: Symbol, cells: Iterable[tuple[tuple[Scalar, ...], Scalar]] = ()
+    ) -> None:
+        self.default: Scalar = default(symbol.result).data
+        for row, value in cells:
+            if value != self.default:
+                self[row] = value
 
-    return visit(term)
+    def __missing__(self, row: tuple[Scalar, ...]) -> Scalar:
+        return self.default
+
+
+@dataclass
+class Evaluation:
+    """The meaning of the symbols and sorts, which all scopes share."""
+
+    interpretation: Interpretation
+    sizes: Sizes
+    window: Window = None
+    work: int = 0
+    """The number of terms that have been computed."""
+    largest: int = 0
+    """The largest magnitude of any number among their values."""
+
+    def bound_values(self, binder: Term, scope: "Scope") -> Iterable[Scalar]:
+        return values(binder.arguments[0].domain, self.sizes, self.window)
+
+
+class Scope(dict[Term, Any]):
+    """The value of every term for some values of the `variables`, computed on first use.
+
+    A term without these variables is left to the `outer` scope, so a binder computes it only once.
+    """
+
+    __slots__ = ("evaluation", "outer", "variables")
+
+    def __init__(
+        self, evaluation: Evaluation, variables: Mapping[Term, Scalar], outer: "Scope | None" = None
+    ) -> None:
+        self.evaluation, self.variables, self.outer = evaluation, variables, outer
+        self.update(variables)
+
+    def __missing__(self, term: Term) -> Any:
+        if self.outer is not None and term.free.isdisjoint(self.variables):
+            return self.outer[term]
+        value = self[term] = _RULES[term.op](self, term)
+        self.evaluation.work += 1
+        if type(value) is int and abs(value) > self.evaluation.largest:
+            self.evaluation.largest = abs(value)
+        return value
+
+    def arguments(self, term: Term) -> Iterator[Any]:
+        return map(self.__getitem__, term.arguments)
+
+    def instances(self, binder: Term) -> Iterator[Any]:
+        bound, body = binder.arguments
+        for value in self.evaluation.bound_values(binder, self):
+            yield Scope(self.evaluation, {bound: value}, self)[body]
+
+
+def _unbound(_: Scope, variable: Term) -> NoReturn:
+    raise KeyError(f"the variable {variable.data} has no value")
+
+
+def _applied(scope: Scope, term: Term) -> Any:
+    return value_at(scope.evaluation.interpretation, term.data, tuple(scope.arguments(term)))
+
+
+def _quotient(dividend: int, divisor: int) -> int:
+    return dividend // divisor if divisor else 0
+
+
+def _present(optional: Iterable[Any]) -> Iterator[Any]:
+    return (value for value in optional if value is not None)
+
+
+# A table is several times as fast as a `match` over the operations.
+_RULES: Mapping[Op, Callable[[Scope, Term], Any]] = {
+    Op.LITERAL: lambda _, term: term.data,
+    Op.VARIABLE: _unbound,
+    Op.APPLY: _applied,
+    Op.NOT: lambda scope, term: not scope[term.arguments[0]],
+    Op.AND: lambda scope, term: all(scope.arguments(term)),
+    Op.OR: lambda scope, term: any(scope.arguments(term)),
+    Op.IF: lambda scope, term: scope[term.arguments[1 if scope[term.arguments[0]] else 2]],
+    Op.EQUAL: lambda scope, term: scope[term.arguments[0]] == scope[term.arguments[1]],
+    Op.LESS: lambda scope, term: scope[term.arguments[0]] < scope[term.arguments[1]],
+    Op.ADD: lambda scope, term: sum(scope.arguments(term)),
+    Op.MULTIPLY: lambda scope, term: prod(scope.arguments(term)),
+    Op.DIVIDE: lambda scope, term: _quotient(*scope.arguments(term)),
+    Op.SOME: lambda scope, term: scope[term.arguments[0]],
+    Op.OR_ELSE: lambda scope, term: next(_present(scope.arguments(term)), None),
+    Op.FORALL: lambda scope, term: all(scope.instances(term)),
+    Op.EXISTS: lambda scope, term: any(scope.instances(term)),
+    Op.SUM: lambda scope, term: sum(scope.instances(term)),
+    Op.MIN: lambda scope, term: min(_present(scope.instances(term)), default=None),
+    Op.MAX: lambda scope, term: max(_present(scope.instances(term)), default=None),
+}
 
 
 def value_at(interpretation: Interpretation, symbol: Symbol, row: tuple[Scalar, ...]) -> Any:

@@ -201,6 +201,7 @@ def number(value: int) -> Term:
 TRUE, FALSE = literal(True, Truth()), literal(False, Truth())
 
 
+@memoized
 def default(domain: Domain) -> Term:
     """The value that stands in where there is none."""
     match domain:

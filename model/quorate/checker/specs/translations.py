@@ -1,0 +1,75 @@
+"""Withdraws the proofs about a spec whose compiled form has failed the comparison with CPython."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.checker.accept import objection_to
+from quorate.checker.claim import Claim
+from quorate.checker.model import Model
+from quorate.checker.query import NeverHappens, ProofFound
+from quorate.checker.results import MODEL, Result
+from quorate.evidence.translation.agreement import Disagreement
+from quorate.spec.instance import SpecInstance
+from quorate.system import HoldsTo, Unknown
+
+
+@dataclass(frozen=True)
+class Withdrawn(Unknown):
+    """The answer in place of one that relied on the compiler. A search may still decide it."""
+
+
+@dataclass
+class TranslationCheck:
+    """Passes on the results of one batch, and remembers the first `disagreement` with CPython.
+
+    `begins` restarts the time limit of a query, which the comparison does not count towards.
+    """
+
+    begins: Callable[[], object]
+    disagreement: str = ""
+
+    def noted(self, result: Result) -> Result:
+        self.disagreement = self.disagreement or result.disagreement
+        return result
+
+    def applied_to(self, result: Result, model: Model) -> Result:
+        """Return the result, unless it is a proof about a model that fails the comparison."""
+        if not isinstance(result.answer, ProofFound | NeverHappens):
+            return self.noted(result)
+        objection = objection_to(model, self.begins)
+        if isinstance(objection, Disagreement):
+            self.disagreement = self.disagreement or str(objection)
+        return _withdrawn(result, str(objection)) if objection else result
+
+
+def _withdrawn(result: Result, reason: str) -> Result:
+    return replace(result, answer=Withdrawn(reason, MODEL), certificate={}, induction=None)
+
+
+def spec_of(claim: Claim) -> type | None:
+    instance = getattr(claim.scenario, "instance", None)
+    return instance.spec if isinstance(instance, SpecInstance) else None
+
+
+def without_mistranslated(results: Sequence[Result]) -> Sequence[Result]:
+    """Extend each disagreement to all results about the same spec, at every size."""
+    found = {spec_of(r.claim): r.disagreement for r in reversed(results) if r.disagreement}
+    found.pop(None, None)
+
+    def corrected(result: Result) -> Result:
+        if not (disagreement := found.get(spec_of(result.claim))):
+            return result
+        result = replace(result, disagreement=disagreement, certificate={}, induction=None)
+        match result.answer:
+            # Only the compiler vouches for the symmetry of a spec.
+            case ProofFound(states=int(), symmetry=False):
+                return result
+            case ProofFound() | NeverHappens() | HoldsTo() | Withdrawn():
+                return _withdrawn(result, disagreement)
+            case Unknown(reason) as answer if reason in reasons:
+                return replace(result, answer=replace(answer, reason=disagreement))
+        return result
+
+    # One example is enough, although each system has found its own.
+    reasons = {result.disagreement for result in results}
+    return [*map(corrected, results)] if found else results

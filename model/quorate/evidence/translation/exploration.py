@@ -1,0 +1,291 @@
+"""Chooses the sizes, states and arguments at which a compiled spec is compared with CPython.
+
+The choices are seeded, and the work is counted in terms and calls instead of seconds, so that the
+result does not depend on the machine.
+"""
+
+import io
+import math
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import redirect_stderr, redirect_stdout, suppress
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from itertools import cycle, islice
+from random import Random
+from typing import Any
+
+from quorate.errors import EvidenceError, InputError
+from quorate.evidence.translation.agreement import Agreement, Translation
+from quorate.evidence.translation.backends import check_backend
+from quorate.evidence.translation.expectations import SOLVER_WORK, TooMuchWork
+from quorate.evidence.translation.samples import EndlessCall, Samples, encodes_values, numbers_in
+from quorate.spec.compiler import logic
+from quorate.spec.compiler.layout import Layout
+from quorate.spec.instance import Method
+from quorate.spec.interpreter import SpecError, SpecState
+from quorate.spec.language import Role
+from quorate.spec.order.watching import separate_doubts
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
+from quorate.system.first_order.translation import UntranslatableError
+
+_SIZES = (3, 2, 4, 1, 5, 7)
+_LARGEST_WALK, _LARGEST_SIZE, _LARGEST_NUMBER = 32, 256, 10_000
+_WORK, _WORK_PER_METHOD = 12_000, 1000
+"""The work that the walks at all sizes share. The paths that they miss get twice as much."""
+_PER_METHOD, _PER_PATH = 8, 3
+"""How many samples should run to the end of each method, and how many should take each path."""
+_NO_INIT = Method("initial state", Role.INIT, None, (), lambda _: None)
+_ABANDONED = (TooMuchWork, EndlessCall, SpecError, RecursionError)
+"""These end one sample. The `SpecError` comes from a constructor that rejects random values."""
+
+
+class NotCompared(EvidenceError):
+    """Raised if a method may be enabled, but no state was found in which to compare it."""
+
+    def __str__(self) -> str:
+        return (
+            f"a proof was found, but the compiled {self.args[0]} could not be compared with "
+            "Python, because no state was found in which to run it; simplify its guard, or use "
+            "smaller numbers in it"
+        )
+
+
+def compare(translation: Translation, on_work: Callable[[], object] = lambda: None) -> None:
+    """Test a compiled spec against CPython. Raises `Disagreement` or `NotCompared`.
+
+    `on_work` is called between the parts of the test, so that a time limit can leave them out.
+    """
+    # What a spec prints or does with the order of a set is irrelevant in an unreachable state.
+    instance, ignored = translation.spec.instance, io.StringIO()
+    with redirect_stdout(ignored), redirect_stderr(ignored), separate_doubts(instance, {}):
+        _Exploration(translation, on_work).run()
+
+
+_Sample = Mapping[str, Any]
+"""A state, together with arguments under the names "method.parameter"."""
+
+
+@dataclass
+class _Goal:
+    """A way through a method, and the samples that have taken it.
+
+    The goal `is_required` if it only asks that the method runs to its end.
+    """
+
+    method: Method
+    formula: fo.Term
+    wanted: int
+    is_required: bool = False
+    witnesses: list[tuple[Agreement, _Sample]] = field(default_factory=list)
+
+
+class _Exploration:
+    def __init__(self, translation: Translation, on_work: Callable[[], object]) -> None:
+        self._translation, self._spec, self._on_work = translation, translation.spec, on_work
+        # Each system of a spec gets other samples, and a disagreement in one counts for all.
+        self._random = Random(f"{translation.fixed} {translation.is_for_errors}")
+        self._agreements: dict[frozenset[tuple[str, int]], Agreement | None] = {}
+        instance = self._spec.instance
+        self._inits = instance.with_role(Role.INIT)
+        self._init = self._inits[-1] if self._inits else _NO_INIT
+        others = instance.with_role(*{*Role} - {Role.INIT, Role.EACH_STEP})
+        self._methods = [method for method in others if method.name not in self._spec.uncompiled]
+        self._goals = {m.name: [*self._goals_of(m)] for m in (self._init, *self._methods)}
+
+    def run(self) -> None:
+        agreements = [*dict.fromkeys(filter(None, map(self._at, self._sizes())))]
+        work = _WORK + _WORK_PER_METHOD * len(self._methods)
+        for at in agreements:
+            self._walk(at, work // len(agreements))
+        goals = [goal for own in self._goals.values() for goal in own]
+        missed = [goal for goal in goals if goal.is_required and not self._insist_on(goal)]
+        most_work = self._work() + 2 * work
+        for goal in self._random.sample(goals, len(goals)):
+            if goal.is_required or self._work() < most_work:
+                self._cover(goal)
+        self._on_work()
+        check_backend(self._translation, agreements)
+        self._on_work()
+        if missed:
+            raise NotCompared(missed[0].method.name)
+
+    def _work(self) -> int:
+        return sum(at.work for at in self._agreements.values() if at)
+
+    def _goals_of(self, method: Method) -> Iterator[_Goal]:
+        guards = {action.name: action.guard for action in self._spec.system.actions}
+        guard = (
+            self._spec.init_guard[0] if method is self._init else guards.get(method.name, fo.TRUE)
+        )
+        yield _Goal(method, guard, _PER_METHOD, is_required=True)
+        if paths := self._spec.paths.get(method.name):
+            ways = (*((branch, guard) for branch in paths.branches), *paths.exits)
+            for formula in dict.fromkeys(fo.and_(*conditions) for conditions in ways):
+                if formula not in (fo.FALSE, guard):
+                    yield _Goal(method, logic.exists(fo.free_in_order(formula), formula), _PER_PATH)
+
+    def _layouts(self, method: Method) -> Mapping[str, Layout]:
+        """Return the layouts that the goals of a method read, by their names in a sample."""
+        if method is self._init:
+            return self._spec.init_guard[1]
+        own = self._spec.parameter_layouts(method.name).items()
+        return {**self._spec.layouts, **{f"{method.name}.{name}": layout for name, layout in own}}
+
+    # Sizes
+
+    @cached_property
+    def _numbers(self) -> list[int]:
+        """The numbers in the source and the formulas that are too large to come up by chance."""
+        formulas = (goal.formula for own in self._goals.values() for goal in own)
+        numbers = {*self._spec.instance.numbers, *numbers_in(*formulas)}
+        return sorted(number for number in numbers if 3 < abs(number) <= _LARGEST_NUMBER)
+
+    @cached_property
+    def _kept_sizes(self) -> fo.Sizes:
+        """A large size is slow, and the formulas depend on it only if they name members."""
+        fixed = self._translation.fixed.items()
+        return {sort: n for sort, n in fixed if n <= max(_SIZES) or self._spec.names_members}
+
+    def _uniform(self, size: int) -> fo.Sizes:
+        names = (sort.name for sort in self._spec.system.sorts)
+        return {name: self._kept_sizes.get(name, size) for name in names}
+
+    def _sizes(self) -> Iterator[fo.Sizes]:
+        """Yield the sizes for the walks. To save work, the sorts take turns at being large."""
+        free = [s for s in self._spec.instance.sorts if s.__name__ not in self._kept_sizes]
+        listed = [size for sort in free for size in sort.sizes if isinstance(size, int)]
+        larger = {n + 1 for n in (*listed, *self._numbers) if max(_SIZES) <= n <= _LARGEST_WALK}
+        for size, sort in zip((*_SIZES, *sorted(larger)[-2:]), cycle(free)):
+            yield self._uniform(size) if size <= 4 else {**self._uniform(2), sort.__name__: size}
+        yield {**self._uniform(2), **self._translation.fixed}
+
+    def _sizes_for(self, goal: _Goal) -> Iterator[fo.Sizes]:
+        """Yield the sizes that a goal may need because it counts members."""
+        counted = {n + extra for n in numbers_in(goal.formula) for extra in (0, 1)}
+        for size in sorted(n for n in counted if 3 < n <= _LARGEST_SIZE):
+            for sort in self._spec.system.sorts:
+                if sort.name not in self._kept_sizes and _counts(goal.formula, sort):
+                    yield {**self._uniform(2), sort.name: size}
+
+    def _at(self, sizes: fo.Sizes) -> Agreement | None:
+        """Return the comparison at these sizes, unless an initial value needs other members."""
+        key, instance = frozenset(sizes.items()), self._spec.instance
+        if key not in self._agreements:
+            other = {s: n for s, n in sizes.items() if n != self._translation.fixed.get(s)}
+            python = Samples(
+                replace(instance, sizes={**instance.sizes, **other}) if other else instance,
+                self._random,
+                spec=self._spec,
+                numbers=self._numbers,
+                may_loop=not self._translation.is_whole,
+            )
+            self._agreements[key] = None
+            with suppress(InputError, SpecError):
+                _ = python.starts
+                self._agreements[key] = Agreement(self._translation, python)
+        return self._agreements[key]
+
+    # Random samples
+
+    def _walk(self, at: Agreement, work: int) -> None:
+        """Walk from an initial state, and compare arbitrary variants of the states on the way."""
+        self._on_work()
+        random, state = self._random, None
+        while at.work < work:
+            at.work += 100  # Even a round whose samples are all abandoned counts.
+            with suppress(*_ABANDONED):
+                if state is None or random.random() < 0.1:
+                    starts = (start for _ in range(5) for start in self._try(at, self._init, {}))
+                    state = next(starts, None) or at.python.any_state()
+                variant = at.python.arbitrary(state, random.choice((0, 0.5, 1, 1)))
+                for method in random.sample(self._methods, len(self._methods)):
+                    self._try(at, method, variant)
+                    state = random.choice(self._try(at, method, state) or [state])
+                    if at.work > 2 * work:
+                        return
+
+    def _try(self, at: Agreement, method: Method, given: _Sample) -> Sequence[SpecState]:
+        """Compare one call, note the goals that it satisfies, and return the next states.
+
+        Arguments that are not given are random, and so are the free attributes before `init`.
+        """
+        python, following = at.python, list[SpecState]()
+        with suppress(*_ABANDONED):
+            if method is self._init:
+                state = python.before_init(given)
+                arguments = {own.name: python.arguments(own, state, given) for own in self._inits}
+                following = at.starts(state, arguments)
+            else:
+                state = {own.name: given[own.name] for own in python.instance.attributes}
+                arguments = {method.name: python.arguments(method, state, given)}
+                following = at.call(method, state, arguments[method.name])
+            named = {f"{m}.{name}": v for m, own in arguments.items() for name, v in own.items()}
+            self._note(at, method, {**state, **named}, has_ended=bool(following))
+        return following
+
+    def _note(self, at: Agreement, method: Method, sample: _Sample, *, has_ended: bool) -> None:
+        if goals := [own for own in self._goals[method.name] if len(own.witnesses) < own.wanted]:
+            tables = at.python.encoded(self._layouts(method), sample)
+            for goal in goals:
+                if has_ended if goal.is_required else at.seems_to_hold(goal.formula, tables):
+                    goal.witnesses.append((at, sample))
+
+    def _cover(self, goal: _Goal) -> None:
+        """Find a first sample for a goal, and then more by changing parts of that sample."""
+        if not (goal.witnesses or goal.is_required):
+            any(self._solve(goal, s) for s in (self._uniform(3), *islice(self._sizes_for(goal), 2)))
+        for _ in range(3 * goal.wanted):
+            if not 0 < len(goal.witnesses) < goal.wanted:
+                return
+            self._on_work()
+            at, sample = goal.witnesses[-1]
+            attributes = {attribute.name for attribute in at.python.instance.attributes}
+            kept = {
+                n: v for n, v in sample.items() if n in attributes or self._random.random() < 0.7
+            }
+            with suppress(*_ABANDONED):
+                share = self._random.choice((0, 0.3, 0.6))
+                self._try(at, goal.method, at.python.arbitrary(kept, share))
+
+    # Samples from z3
+
+    def _insist_on(self, goal: _Goal) -> bool:
+        """Return whether a required goal has a sample in the end, or is proved to have none."""
+        if goal.witnesses or self._solve(goal, self._uniform(3)):
+            return True
+        with suppress(UntranslatableError):
+            solver = Solver(self._spec.system.sorts, self._translation.fixed)
+            encodes = encodes_values(goal.formula, self._layouts(goal.method))
+            answer = solver.check([goal.formula, encodes], math.inf, attempts=3)
+            if isinstance(answer, Unsatisfiable):
+                return True
+            if isinstance(answer, Model) and self._solve(goal, answer.sizes):
+                return True
+        others = {str(sizes): sizes for sizes in (*self._sizes_for(goal), *self._sizes())}
+        return any(self._solve(goal, sizes) for sizes in others.values())
+
+    def _solve(self, goal: _Goal, sizes: fo.Sizes) -> bool:
+        """Compare samples that z3 finds for a goal, and return whether any satisfied the goal."""
+        self._on_work()
+        if (at := self._at(sizes)) is None:
+            return False
+        at.work += SOLVER_WORK
+        is_whole, layouts = self._translation.is_whole, self._layouts(goal.method)
+        with suppress(UntranslatableError, *_ABANDONED), at.patient(goal.is_required):
+            for values in at.python.satisfying(goal.formula, layouts, insists=goal.is_required):
+                for _ in range(3 if is_whole else 20):
+                    self._try(at, goal.method, {**at.python.any_state(), **values})
+                    if goal.witnesses:
+                        return True
+                # CPython may have rejected the step in code that z3 does not know.
+                if not is_whole:
+                    return True
+        return False
+
+
+@fo.memoized
+def _counts(term: fo.Term, sort: fo.Members) -> bool:
+    """Whether a term has a sum over the members of a sort."""
+    is_sum = term.op is fo.Op.SUM and term.arguments[0].domain == sort
+    return is_sum or any(_counts(part, sort) for part in term.arguments if part.height)

@@ -1,0 +1,205 @@
+"""The comparison with CPython finds mistranslations wherever they hide, and has no false alarms."""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from hypothesis import HealthCheck, given, reject
+from hypothesis import strategies as st
+
+import quorate as q
+from quorate.checker.accept import objection_to
+from quorate.checker.specs.model import SpecModel
+from quorate.evidence.translation.agreement import Disagreement
+from quorate.evidence.translation.exploration import NotCompared, compare
+from quorate.spec.compiler.omissions import Omissions
+from quorate.spec.instance import SpecInstance
+from quorate.system.first_order import grounding, translation
+from quorate.system.first_order.evaluation import _RULES
+from quorate.system.first_order.terms import Op
+from tests.evidence.translation import mutants
+from tests.evidence.translation.examples import EXAMPLES, for_any_size, spec_of, translations
+from tests.evidence.translation.planted import plant, source
+from tests.spec.compiler.agreement import module_of
+from tests.spec.fuzzing.strategies import KINDS, extended_steps
+from tests.sweeping import examples, one_in
+
+pytestmark = pytest.mark.slow
+
+BREAK = "self.is_broken = bug()"
+INTS = "x: int = 0; y: int = 0"
+WIDE = "Annotated[int, q.Range(0, 10**6)]"
+NETWORK = "q.Network, messages=Data, loses=True"
+DEEP = "self.x == 123_456 and self.y == 3 * self.x + 1"
+
+
+def behind(guard, state=INTS, **options):
+    return source(f"q.require({guard})\n{BREAK}", state, **options)
+
+
+HIDING_PLACES = {
+    "a lost step": source("q.require(bug())"),
+    "an extra step": source("q.require(not bug())"),
+    "a lost deep step": source(f"q.require({DEEP})\nq.require(bug())", INTS),
+    "an error": source("assert not bug()"),
+    "a deep error": source(f"q.require({DEEP})\nassert not bug()", INTS),
+    "a false error": source("assert bug()"),
+    "a range": source("self.x = 2 if bug() else 1", "x: Annotated[int, q.Range(0, 1)] = 0"),
+    "a lost key": source("if bug():\n    self.d.clear()", "d: dict[Node, bool] = q.each(False)"),
+    "init": source(BREAK, role="init"),
+    "an error in init": source("assert not bug()", role="init"),
+    "a picky init": behind(DEEP, "x: q.Const[int]; y: q.Const[int]", role="init"),
+    "a branch of init": source(f"if {DEEP}:\n    {BREAK}", "x: int; y: int", role="init"),
+    "a deep guard": behind(DEEP),
+    "a deep branch": source(f"if {DEEP}:\n    {BREAK}", INTS),
+    "a rare argument": behind("k == self.x + 98_765", parameters="k: int"),
+    "a large size": behind("len(Node) > 20"),
+    "a branch for a large size": source(f"if len(Node) == 9:\n    {BREAK}"),
+    "a large quorum": behind("len(self.votes) >= 12", "votes: set[Node] = set()"),
+    "a long list": behind("len(self.log) == 300", "log: list[Node] = []"),
+    "a large set": behind("len(self.seen) >= 40", "seen: set[int] = set()"),
+    "a large item": behind("5000 in self.seen and 7000 in self.seen", "seen: set[int] = set()"),
+    "a large sum": behind("sum(self.log) == 777", "log: list[int] = []"),
+    "a wide range": behind("(5, 70_000) in self.seen", f"seen: set[tuple[{WIDE}, {WIDE}]] = set()"),
+    "a pick": source(f"if q.choose(range(6)) == 4:\n    {BREAK}"),
+    "a process": source(
+        f"k = self.x\nyield\nq.require({DEEP})\nyield\nif k == 55_555:\n    {BREAK}",
+        INTS,
+        role="process",
+    ),
+    "a network": behind("self.receive(Data).term == 4321", bases=NETWORK),
+    "an ordered network": behind("self.receive().term == 4321", bases=f"{NETWORK}, ordered=True"),
+    "a slice": behind(f"self.load > 0.7 and {DEEP}", f"{INTS}; load: float = 0.0"),
+    "an endless loop": source(f"k = self.x\nwhile k:\n    k -= 1\n{BREAK}", INTS),
+    "always": source(f"return not ({DEEP} and bug())", INTS, role="always"),
+    "a lemma": source("return not bug()", role="lemma"),
+    "sometimes": source("return bug()", role="sometimes"),
+    "each_step": source("return not bug()", role="each_step", parameters="after"),
+    "a trigger": source("return bug(), self.is_broken", role="leads_to"),
+    "a goal": source("return not bug()", role="eventually"),
+    "a constraint": source("return bug()", role="constraint"),
+    "an error in a property": source("assert not bug()\nreturn False", role="sometimes"),
+}
+
+
+@pytest.mark.parametrize("place", HIDING_PLACES)
+def test_a_planted_bug_is_found_and_its_healthy_twin_passes(place, monkeypatch):
+    spec = module_of(HIDING_PLACES[place])["Tested"]
+    compare(for_any_size(spec))
+    plant(monkeypatch)
+    with pytest.raises(Disagreement):
+        compare(for_any_size(spec))
+
+
+def test_a_slice_that_overlooks_a_change_is_found(monkeypatch):
+    spec = module_of(source("setattr(self, 'is_broken', True)"))["Tested"]
+    monkeypatch.setattr(Omissions, "omit_everything", lambda *_: None)
+    with pytest.raises(Disagreement, match="is_broken: False -> True"):
+        compare(for_any_size(spec))
+
+
+def test_a_bug_in_the_translation_to_smt_is_found(monkeypatch):
+    spec = module_of(source("self.x += 1", INTS))["Tested"]
+    call = translation._call
+    monkeypatch.setattr(translation, "_call", lambda f, *rest: call(f.replace("+", "-"), *rest))
+    with pytest.raises(Disagreement, match="in SMT"):
+        compare(for_any_size(spec))
+
+
+@pytest.mark.parametrize("role", ["action", "init"])
+def test_a_bug_in_the_grounding_is_found(monkeypatch, role):
+    spec = module_of(source("q.require(not self.is_broken)", role=role))["Tested"]
+    conjuncts = grounding.Grounding._conjuncts
+
+    def negated(self, term):
+        is_target = (term is self.source.initial) == (role == "init")
+        return conjuncts(self, grounding.fo.not_(term) if is_target else term)
+
+    monkeypatch.setattr(grounding.Grounding, "_conjuncts", negated)
+    with pytest.raises(Disagreement, match="in the grounded system"):
+        compare(SpecModel(SpecInstance(spec)).translation)
+
+
+def test_an_action_must_be_compared_unless_it_is_never_enabled():
+    compare(for_any_size(module_of(behind("2 * self.x == 2 * self.y + 1"))["Tested"]))
+    with pytest.raises(NotCompared, match="tested"):
+        compare(for_any_size(module_of(behind("len(Node) > 100_000"))["Tested"]))
+
+
+def test_the_samples_do_not_depend_on_hashes():
+    program = (
+        "from quorate.evidence.translation.exploration import _Exploration\n"
+        "from tests.evidence.translation.examples import *\n"
+        "for name in ('two_phase', 'fenced_ledger'):\n"
+        "    (run := _Exploration(for_any_size(spec_of(name)), lambda: None)).run()\n"
+        "    print(run._work(), run._random.random())"
+    )
+    root, command = Path(__file__).parents[3], [sys.executable, "-c", program]
+    first, second = (
+        subprocess.check_output(command, cwd=root, env={**os.environ, "PYTHONHASHSEED": seed})
+        for seed in "12"
+    )
+    assert first == second
+
+
+def test_every_operation_can_be_evaluated():
+    assert _RULES.keys() == {*Op}
+
+
+@pytest.mark.parametrize("example", one_in(12, EXAMPLES))
+def test_no_construct_raises_a_false_alarm(example):
+    for compiled in translations(spec_of(example)):
+        compare(compiled)
+
+
+@examples(4, suppress_health_check=list(HealthCheck))
+@given(st.one_of(extended_steps(), *KINDS.values()))
+def test_no_generated_spec_raises_a_false_alarm(text):
+    try:
+        every = [*translations(module_of(text)["Generated"])]
+    except q.InputError:
+        reject()
+    for compiled in every:
+        compare(compiled)
+
+
+FAMILIES = Path(q.__file__).parent / "families"
+CLUSTERS = sorted(p.name for p in FAMILIES.glob("*/examples/*") if "windows" not in p.parts[-3])
+
+
+@pytest.mark.parametrize("example", CLUSTERS)
+def test_the_specs_of_the_families_agree_with_cpython(example):
+    loaded = q.load(next(FAMILIES.glob(f"*/examples/{example}")))
+    claims = (*loaded.family.claims(loaded.config), *loaded.family.claims_on_request(loaded.config))
+    models = (scenario.model() for scenario in dict.fromkeys(claim.scenario for claim in claims))
+    by_spec = {
+        model.instance.spec.__name__: model for model in models if isinstance(model, SpecModel)
+    }
+    assert by_spec
+    print("SPECS", example, [*by_spec])
+    for model in by_spec.values():
+        compare(model.translation)
+        assert objection_to(model, on_work=pytest.fail) is None, "check would repeat the work"
+
+
+@pytest.mark.parametrize(
+    ("file", "function", "old", "example"),
+    [
+        (
+            "values.py",
+            "for_all",
+            "logic.forall",
+            "any(quorum <= self.a for quorum in self.quorums)",
+        ),
+        ("execution.py", "Execution.fail", "self.errors +=", "self.maybe + 1 > 0"),
+        ("layout.py", "UnboundedListLayout.write", "fo.less", "self.xs.insert(self.x * 2, 5)"),
+        ("process_state.py", "ProcessLayout._keeps", "or_", "quorum_write"),
+    ],
+)
+def test_a_mutant_of_the_compiler_is_caught(file, function, old, example):
+    mutant = next(
+        m for m in mutants.mutants_of(file) if m.function == function and m.old.startswith(old)
+    )
+    assert mutants.outcomes((mutant, [example])) == [(example, True, True)]
