@@ -109,9 +109,9 @@ class Comprehensions(ABC):
             self.library.allow_early_exit(guards, TRUE)
             if self.execution.may_change_state:
                 some_order_counts = self.execution.new_pick(fo.Truth())
-                yield case.only_if(and_(decides[0], or_(some_order_counts, and_(*decides[1:]))))
+                yield case.where(and_(decides[0], or_(some_order_counts, and_(*decides[1:]))))
             else:
-                yield case.only_if(decides[0])
+                yield case.where(decides[0])
 
     def _comprehension(
         self,
@@ -129,7 +129,7 @@ class Comprehensions(ABC):
         def cases_for(
             level: int, case: Case, item: Callable[[], Value], reached: Term
         ) -> list[Case]:
-            with execution.for_each(case.only_if(reached)):
+            with execution.for_each(case.where(reached)):
                 self.assign(clauses[level].target, item())
                 return [
                     replace(

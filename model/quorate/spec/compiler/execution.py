@@ -650,10 +650,11 @@ def _changed_dict(old: Container, write: Write) -> Container:
         variables, condition, definitions = logic.solved(write.variables, write.condition)
         key, value = (values.substituted(part, definitions) for part in (key, write.operand))
         return old.with_cases((*old.cases, entry(Case(variables, condition, key, value))))
-    inner = (replace(write, keys=tuple(deeper), condition=at(case.item)) for case in old.cases)
+    cases = [case.apart_from(write.condition, write.operand, *write.keys) for case in old.cases]
+    inner = (replace(write, keys=tuple(deeper), condition=at(case.item)) for case in cases)
     return old.with_cases(
         replace(case, value=_changed(case.value, change))
-        for case, change in zip(old.cases, inner, strict=True)
+        for case, change in zip(cases, inner, strict=True)
     )
 
 

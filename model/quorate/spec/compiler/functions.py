@@ -176,7 +176,7 @@ class Functions:
         # Python takes the positions of a list and the members of a sort in ascending order.
         case = values.joint([iteration.cases[0].substituted({}) for _ in range(count.data)])
         ascends = and_(*itertools.starmap(fo.less, itertools.pairwise(case.variables)))
-        return values.container(Iterator, [case.only_if(ascends)])
+        return values.container(Iterator, [case.where(ascends)])
 
     def _pairwise(self, items: Value, /) -> Value:
         self._check_extended(itertools.pairwise)
@@ -200,7 +200,8 @@ class Functions:
         return self.library.dictionary(listed.with_cases(cases))
 
     def _from_keys(self, keys: Value, value: Value = NONE, /) -> Value:
-        cases = (replace(case, value=immutable(value)) for case in self.as_set(keys).cases)
+        cases = (case.apart_from(value) for case in self.as_set(keys).cases)
+        cases = (replace(case, value=immutable(value)) for case in cases)
         return values.container(dict, map(entry, cases))
 
     def length(self, items: Value, /) -> Value:
@@ -261,7 +262,7 @@ class Functions:
             is_taken = and_(exists, or_(not_(found), better))
             best = values.merge(is_taken, candidate, best)
             if has_key:
-                chosen = case.only_if(values.equal(case.item, candidate))
+                chosen = case.where(values.equal(case.item, candidate))
                 result = values.merge(is_taken, self._only(chosen, case.value), result)
             found = or_(found, exists)
         if default is None:
@@ -288,7 +289,7 @@ class Functions:
             best = []
             for part in item.items:
                 best.append(self._extreme_of(op, replace(case, item=part), has_default)[1])
-                case = case.only_if(values.equal(part, best[-1]))
+                case = case.where(values.equal(part, best[-1]))
             return exists, Product(item.cls, tuple(best))
         if not (isinstance(item, Atom) and _is_ordered(item)):
             raise Refusal(
@@ -466,7 +467,7 @@ class Functions:
 
         def unweighted() -> Value:
             kinds = set()
-            for case in items.cases:
+            for case in (case.substituted({}) for case in items.cases):
                 with self.execution.for_each(case):
                     refusal = "q.majority takes members of one sort; pass weights for other items"
                     self.execution.each(

@@ -61,7 +61,7 @@ class Sorted(Value):
         """Keep the tuples whose items are in this order."""
         items = [*values.leaves(rows.item)]
         pairs = itertools.pairwise(reversed(items) if self.reverse else items)
-        return rows.only_if(and_(*(values.less(*pair)[0] for pair in pairs)))
+        return rows.where(and_(*(values.less(*pair)[0] for pair in pairs)))
 
 
 @dataclass(frozen=True)
@@ -559,7 +559,11 @@ def _differ_in_class(left: Value, right: Value) -> bool:
                 may_differ = any(_differ_in_class(a.item, b.item) for a in cases for b in others)
             case _:
                 may_differ = _class(first) != _class(second)
-        return may_differ and values.equal(first, second) is not FALSE
+        if not may_differ:
+            return False
+        # The items come from two cases, which may bind the same variables.
+        fresh = {v: fo.fresh(v.domain) for v in values.free_variables(second)}
+        return values.equal(first, values.substituted(second, fresh)) is not FALSE
 
     return any(differ(a, b) for _, a in values.options(left) for _, b in values.options(right))
 

@@ -212,7 +212,7 @@ class Lists:
 
     def _matches(self, target: Value, wanted: Value) -> list[values.Case]:
         cases = values.as_container(self._content(target)).cases
-        return [case.only_if(values.equal(case.item, immutable(wanted))) for case in cases]
+        return [case.where(values.equal(case.item, immutable(wanted))) for case in cases]
 
     def method(self, target: Value, name: str, arguments: Sequence[Value]) -> Value | None:
         """Compiles a list method whose arguments are items. Returns None for any other method."""

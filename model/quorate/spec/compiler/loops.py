@@ -120,7 +120,7 @@ class UnorderedLoop:
         (case,) = self.cases
         is_kept = logic.given(write.condition, execution.facts | logic.consequences(case.condition))
         span = self.span._replace(has_gaps=self.span.has_gaps or is_kept is not TRUE)
-        kept = replace(case.only_if(is_kept), item=write.appended)
+        kept = replace(case.where(is_kept), item=write.appended)
         items, target = values.container(list, [kept], span=span), execution.target_of(write)
         if write.change is Change.ADD and span.has_gaps:
             # A local list is often only counted or searched, which is simpler without positions.
@@ -151,7 +151,7 @@ class UnorderedLoop:
                     )
                 execution.write(Write(write.root, (), Change.ASSIGN, FromAnyIteration(self.node)))
         goes_on = fo.and_(logic.never_before(counter, leaves), fo.not_(leaves))
-        replace(self, cases=[case.only_if(goes_on)])._accesses(execution, body)
+        replace(self, cases=[case.where(goes_on)])._accesses(execution, body)
         first = logic.unwrapped(logic.extreme(fo.Op.MIN, (counter,), leaves, counter))
         last = case.substituted({counter: first})
         is_found = fo.and_(logic.exists((counter,), leaves), last.condition)

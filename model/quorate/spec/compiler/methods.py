@@ -175,7 +175,7 @@ class Methods:
                 change, cases = Change.ASSIGN, self.functions.as_dict(other).cases
             case _:
                 return None
-        for case in cases:
+        for case in (case.substituted({}) for case in cases):
             write = execution.change_of(target, change, case.value, case.item)
             execution.write(replace(write, variables=case.variables, condition=case.condition))
         return NONE

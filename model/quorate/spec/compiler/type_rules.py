@@ -271,7 +271,7 @@ def _option_has_type(value: Value, type_: Type) -> Term:
             raise Refusal(values.VARYING_TUPLE)
         case Container(cls, cases), DictType(key, item) if cls is dict:
             conditions = []
-            for position, case in enumerate(cases):
+            for position, case in enumerate(case.apart_from(value) for case in cases):
                 fits = and_(_key_has_type(case.item, key), has_type(case.value, item))
                 if fits is not TRUE:
                     replaced = values.contains(value.with_cases(cases[position + 1 :]), case.item)

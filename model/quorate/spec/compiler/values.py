@@ -2,6 +2,11 @@
 
 A set is a union of cases, each of the form {item | variables: condition}. A dict is the same with a
 value for each item; of two cases with the same key, the later one counts.
+
+Collections share bound variables: `set(d)` binds the same variable as `d`, and may be stored inside
+`d`. To prevent capture, nothing from outside enters a case until the case's variables are apart
+from it. `only_if`, `substituted`, `filtered` and `merge` ensure this themselves. Other code first
+calls `apart_from`, or gets fresh variables from `substituted({})`.
 """
 
 import enum
@@ -103,7 +108,21 @@ class Case:
             substituted(self.value, mapping),
         )
 
+    def apart_from(self, *outside: "Term | Value | Case") -> "Case":
+        """Return an equivalent case that binds no variable that is free in the arguments.
+
+        It is renamed only if necessary, because `merge` recognises a case by its variables.
+        """
+        if self.variables and any(mentions(part, self.variables) for part in outside):
+            return self.substituted({})
+        return self
+
     def only_if(self, condition: Term) -> "Case":
+        """Add a condition from outside, which cannot refer to the case's variables."""
+        return self.apart_from(condition).where(condition)
+
+    def where(self, condition: Term) -> "Case":
+        """Add a condition on the case's own variables, which the caller has made fresh."""
         return Case(self.variables, and_(self.condition, condition), self.item, self.value)
 
 
@@ -349,19 +368,31 @@ def parts(value: Value) -> Iterator[Value]:
         yield from parts(part)
 
 
-def mentions(value: Value, variables: Iterable[Term]) -> bool:
-    if isinstance(value, Atom):
-        return not value.term.free.isdisjoint(variables)
-    free: set[Term] = set()
-    for part in parts(value):
-        match part:
-            case Atom(term=term) | ListValue(length=term):
-                free |= term.free
-            case Choice():
-                free.update(*(condition.free for condition, _ in part.branches))
-            case Container(cases=cases):
-                free.update(*(case.condition.free for case in cases))
-    return not free.isdisjoint(variables)
+def free_variables(value: Term | Value | Case) -> frozenset[Term]:
+    inner: Iterable[Term | Value | Case]
+    match value:
+        case (Term() as term) | Atom(term=term):
+            return term.free
+        case Case(variables, condition, item, mapped):
+            free = condition.free | free_variables(item) | free_variables(mapped)
+            return free.difference(variables)
+        case UnboundedList(_, length, position, item):
+            return length.free | (free_variables(item) - {position})
+        case Product(items=inner):
+            pass
+        case BoundedList(_, length, items):
+            inner = (length, *items)
+        case Choice():
+            inner = (part for branch in value.branches for part in branch)
+        case Container(cases=cases, span=span):
+            inner = (*cases, span.start, span.length) if span else cases
+        case _:
+            return frozenset()
+    return frozenset().union(*map(free_variables, inner))
+
+
+def mentions(value: Term | Value | Case, variables: Iterable[Term]) -> bool:
+    return not free_variables(value).isdisjoint(variables)
 
 
 def substituted(value: Value, definitions: Mapping[Term, Term]) -> Value:
@@ -464,12 +495,13 @@ def _merged_cases(
     condition: Term, left: tuple[Case, ...], right: tuple[Case, ...]
 ) -> Iterator[Case]:
     shared = 0
-    for first, other in zip(left, right, strict=False):
-        second = other
-        if first.item is not other.item or first.variables != other.variables:
-            if not (_ranges(first) and _ranges(first) == _ranges(other)):
-                break
-            second = other.substituted({other.variables[0]: first.variables[0]})
+    for own, other in zip(left, right, strict=False):
+        is_same = own.item is other.item and own.variables == other.variables
+        if not (is_same or (_ranges(own) and _ranges(own) == _ranges(other))):
+            break
+        first, second = own.apart_from(condition, other), other
+        if not (is_same and first is own):
+            second = other.substituted(dict(zip(other.variables, first.variables, strict=True)))
         shared += 1
         value = merge(condition, first.value, second.value)
         yield replace(
@@ -812,7 +844,15 @@ def keys(collection: Container) -> Container:
 
 
 def filtered(collection: Container, keep: Callable[[Value], Term]) -> Container:
-    return collection.with_cases(case.only_if(keep(case.item)) for case in collection.cases)
+    def kept(case: Case) -> Case:
+        # Only fresh variables can be told from those that `keep` brings in.
+        fresh = {variable: fo.fresh(variable.domain) for variable in case.variables}
+        condition = keep(substituted(case.item, fresh))
+        case = case.apart_from(condition)
+        own = dict(zip(fresh.values(), case.variables, strict=True))
+        return case.where(fo.substituted(condition, own))
+
+    return collection.with_cases(map(kept, collection.cases))
 
 
 def leaves(value: Value) -> Iterator[Value]:
@@ -893,7 +933,7 @@ def arrangements(cases: Sequence[Case], size: int) -> Iterator[Case]:
             for (number, case), (other_number, other) in itertools.combinations(copies, 2)
             if number == other_number
         )
-        yield joint([case for _, case in copies]).only_if(not_(or_(*repeats)))
+        yield joint([case for _, case in copies]).where(not_(or_(*repeats)))
 
 
 def check_spelling(left: Value, right: Value, every_label: list[Any]) -> None:
