@@ -11,7 +11,7 @@ from typing import Any
 from quorate.spec import types
 from quorate.spec.compiler import type_rules, values
 from quorate.spec.compiler.execution import labels_in
-from quorate.spec.compiler.source import check_class, source_of
+from quorate.spec.compiler.source import check_class, check_metaclass, source_of
 from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value, list_of
 from quorate.spec.instance import Attribute, Late, SpecInstance
 from quorate.spec.interpreter import Interpreter
@@ -63,6 +63,7 @@ class Constants:
         """The declared types whose values may be of several kinds."""
         self.source_of = cache(source_of)
         """The files are read once for each spec."""
+        self._checked: set[type] = set()
         self.has_lists = is_extended or any(isinstance(part, ListType) for part in every_type)
         self.strings: tuple[str, ...] = ()
         if any(map(types.is_text, every_type)):
@@ -85,7 +86,10 @@ class Constants:
         return type_rules.structured(type_) if self.is_extended else type_
 
     def check_record(self, cls: type) -> None:
-        check_class(cls, may_be_mutable=self.is_extended)
+        """Check the class of a record, a label or a member, once for each spec."""
+        if cls not in self._checked:
+            check_class(cls, may_be_mutable=self.is_extended)
+            self._checked.add(cls)
 
     def finite(self, type_: Type) -> Type:
         """The `structured` type with the strings of the spec in place of `str`."""
@@ -166,6 +170,7 @@ class Constants:
     def lift(self, value: Any) -> Value:
         cls = type(value)
         if isinstance(value, Sort):
+            self.check_record(cls)
             self.names_members = True
             return Atom(fo.literal(value.index, values.domain_of(SortType(cls))), SortType(cls))
         if cls is tuple:
@@ -182,7 +187,9 @@ class Constants:
         if cls is str and self.strings and value not in self.strings:
             raise NewString(value)
         if isinstance(value, enum.Enum) and not isinstance(value, enum.Flag):
-            check_class(cls)
+            self.check_record(cls)
+        elif inspect.isclass(value):
+            check_metaclass(value)
         elif not (value is None or cls in (bool, int, str) or _is_definition(value)):
             raise Refusal(f"a value of type {cls.__name__} is not in the language; {_USE}")
         return values.plain(value)
@@ -202,7 +209,7 @@ _USE = "use bool, int, a string, an Enum, a set, a dict, a tuple or a frozen dat
 
 
 def _is_definition(value: Any) -> bool:
-    return inspect.isclass(value) or inspect.ismodule(value) or inspect.isroutine(value)
+    return inspect.ismodule(value) or inspect.isroutine(value)
 
 
 def _sorted(items: Any) -> list[Any]:

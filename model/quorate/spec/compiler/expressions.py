@@ -452,6 +452,8 @@ class Expressions(Comprehensions):
         receiver = option.receiver if isinstance(option, Super) else option
         member = next(vars(cls)[name] for cls in self._classes(option) if name in vars(cls))
         match member:
+            case property() | staticmethod() | classmethod() if type(member) not in _DECORATORS:
+                raise Refusal(f"{type(member).__name__} is not compiled; write a plain method")
             case FunctionType():
                 # A new record must stay one object, however often the method is called.
                 return BoundMethod(self.execution.named(receiver), member)
@@ -548,7 +550,7 @@ class Expressions(Comprehensions):
         if isinstance(node, ast.Name) and node.id not in self.frame.names:
             alias = self._global(node.id)
             if isinstance(alias, UnionType):
-                return Product(tuple, tuple(map(Known, alias.__args__)))
+                return Product(tuple, tuple(map(self.constants.lift, alias.__args__)))
         value = self.expression(node)
         return Known(type(None)) if value is NONE else value
 
@@ -646,6 +648,8 @@ def _correction(name: str, known: list[str]) -> str:
     return f"did you mean {close[0]}?" if close else "correct the name, or declare it"
 
 
+_DECORATORS = (property, staticmethod, classmethod)
+"""A subclass of one of these may do anything when it is read."""
 _STOP_EARLY = ("isdisjoint", "issuperset", "issubset", "intersection", "intersection_update")
 """The methods of a set that may not exhaust a generator."""
 REFUSED_EXPRESSIONS: Mapping[type, tuple[str, str]] = {

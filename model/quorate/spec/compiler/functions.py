@@ -77,6 +77,8 @@ class Functions:
                 "members of a sort cannot be constructed; take one as a parameter or a q.Const"
             )
         self.constants.check_record(cls)
+        if inspect.isabstract(cls):
+            raise Refusal(f"{cls.__name__} is abstract; define its abstract methods")
         signature = signature_of(cls)
         given = bind(signature, arguments, named)
         keep = (

@@ -664,6 +664,8 @@ def _less_options(left: Value, right: Value, or_equal: bool) -> tuple[Term, Term
             return and_(subset(left, right), TRUE if or_equal else not_(subset(right, left))), FALSE
         case Product(), Product() if _have_order(left, right):
             return _lexicographic(left.items, right.items, or_equal)
+        case Product(cls), Product() if cls is right.cls and _inherits_order(cls):
+            raise Refusal(f"{cls.__name__} inherits its order; declare it with order=True")
     if pair := _comparable_lists(left, right):
         return _less_lists(*pair, or_equal)
     if is_a(left, list) or is_a(right, list):
@@ -676,6 +678,10 @@ def _less_options(left: Value, right: Value, or_equal: bool) -> tuple[Term, Term
 def _have_order(left: Product, right: Product) -> bool:
     are_tuples = is_a(left, tuple) and is_a(right, tuple)
     return are_tuples or (left.cls is right.cls and "__lt__" in vars(left.cls))
+
+
+def _inherits_order(record: type) -> bool:
+    return any("__lt__" in vars(base) for base in record.__mro__[1:-1])
 
 
 def _less_lists(left: ListValue, right: ListValue, or_equal: bool) -> tuple[Term, Term]:
