@@ -22,6 +22,8 @@ def _grammar(draw, features):
         pools.append(list(GRAMMARS["python"]["attributes"]))
     if "extended" in features:
         pools[1:] = [["xs"], list(GRAMMARS["extended"]["attributes"])]
+    if "derived" in features:
+        pools[1] = list(GRAMMARS["derived"]["attributes"])
     if "crashes" in features:
         pools[0] = _NODE_DICTS
     attributes = [draw(st.sampled_from(pool)) for pool in pools]
@@ -60,6 +62,8 @@ def _draft(grammar, features, sizes):
         ]
     if "extended" in features:
         forms += ["<grow>", pick("<do>", "<loop>")]
+    if "derived" in features:
+        forms += ["<derive>", "<derive>"]
     if "processes" in features:
         body = grammar.expand("m, k = n, 1\n<process>", 3)
         draft.add(
@@ -167,10 +171,10 @@ def leaking(draw, leak):
 
 
 @st.composite
-def extended_steps(draw):
+def extended_steps(draw, feature):
     """A spec for comparing single steps, which needs no solver and no true property."""
-    grammar = _grammar(draw, ["extended"])
-    draft = _draft(grammar, ["extended"], "2")
+    grammar = _grammar(draw, [feature])
+    draft = _draft(grammar, [feature], "2")
     draft.add("always", "holds", grammar.expand("return <bool>"))
     return draft.source()
 

@@ -8,7 +8,7 @@ from hypothesis import HealthCheck, Phase, assume, given, reject, seed, settings
 
 import quorate as q
 from quorate.engines.spec_search.lazy import Reader
-from quorate.spec.compiler import execution
+from quorate.spec.compiler import execution, values
 from quorate.spec.compiler.lists import Lists
 from quorate.spec.compiler.loops import UnorderedLoop
 from quorate.spec.compiler.statements import Statements
@@ -70,9 +70,7 @@ def test_no_proof_for_any_size_overlooks_uncompiled_code(leak):
     fuzz(leaking(leak), 1 + TIMES // 5)
 
 
-@examples(5, suppress_health_check=list(HealthCheck))
-@given(extended_steps())
-def test_extended_steps_agree_with_the_interpreter(source):
+def compare_steps(source):
     # These may stop early, in an order that the compiler does not know.
     is_exact = not re.search(r"\b(any|all)\(.* for v\d", source)
     try:
@@ -80,6 +78,35 @@ def test_extended_steps_agree_with_the_interpreter(source):
     except q.InputError:
         reject()
     agreement.check_reachable(5)
+
+
+@examples(5, suppress_health_check=list(HealthCheck))
+@given(extended_steps("extended"))
+def test_extended_steps_agree_with_the_interpreter(source):
+    compare_steps(source)
+
+
+@examples(5, suppress_health_check=list(HealthCheck))
+@given(extended_steps("derived"))
+def test_steps_with_derived_collections_agree_with_the_interpreter(source):
+    compare_steps(source)
+
+
+def test_a_planted_capture_of_variables_is_found(monkeypatch):
+    @seed(0)
+    @settings(
+        max_examples=100,
+        phases=[Phase.generate],
+        report_multiple_bugs=False,
+        suppress_health_check=list(HealthCheck),
+    )
+    @given(extended_steps("derived"))
+    def compare(source):
+        compare_steps(source)
+
+    monkeypatch.setattr(values.Case, "apart_from", lambda case, *_: case)
+    with pytest.raises(AssertionError, match="step"):
+        compare()
 
 
 def omit_dicts_from_cache_key(monkeypatch):
