@@ -30,7 +30,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo verify recheck recheck-sample lint test test-slow test-all golden compare test-external types-windows sweep fuzz oracles takeovers test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
+.PHONY: help demo verify recheck recheck-sample lint test test-slow test-all golden compare test-external types-windows sweep fuzz compiler-mutants oracles takeovers test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
 
 help:
 	@echo 'make demo      check, compare and draw Windows clusters; writes build/demo/'
@@ -50,6 +50,7 @@ help:
 	@echo 'make types-windows  check the types as on Windows'
 	@echo 'make sweep     new random examples, all rows of long tables, and more tests under spawn'
 	@echo 'make fuzz      only the generated specs of the sweep; ONLY=any_size selects tests'
+	@echo 'make compiler-mutants  break the spec compiler, and count what the comparison with CPython catches'
 	@echo 'make oracles   compare the models with the real programs that are installed'
 	@echo 'make takeovers compare the estimated waits with real takeovers; TAKEOVERS=--help'
 	@echo 'make test-spawn  the tests marked spawn, with processes started as on Windows'
@@ -122,9 +123,13 @@ sweep: $(READY)
 	QUORATE_START_METHOD=spawn $(PYTEST) --junit-xml build/times/sweep-spawn.xml \
 		-m 'not swept' tests/checker tests/cli
 	$(MAKE) oracles ORACLES='-m swept'
+	$(MAKE) compiler-mutants
 
 fuzz: $(READY)
 	QUORATE_SWEEP=$(SWEEP) $(PYTEST) --dist worksteal -m '' -k '$(ONLY)' tests/spec/fuzzing
+
+compiler-mutants: $(READY)
+	$(VENV)/bin/python -m tests.evidence.translation.mutants
 
 # tests/oracles/README.md has the long runs. These tests mostly wait, so three processes suit any
 # machine; tests/oracles/conftest.py decides which may overlap.

@@ -52,8 +52,10 @@ def table(folder: Path, other: Path, only: str, runs: int) -> Iterator[str]:
     # The other checkout's examples are the ones that both versions can read.
     examples = sorted((other / "model/quorate/families/windows/examples").resolve().glob("*.toml"))
     checks = (Benchmark("check", f"Windows: {path.stem}", ["check", path]) for path in examples)
+    protocols = sorted((other / "proofs/specs").resolve().glob("*.py"))
+    specs = (Benchmark("check", f"example spec: {p.stem}", ["check", p]) for p in protocols)
     commands = *gate_commands(folder), *repository_commands(folder)
-    for benchmark in (*commands, *hardest, *checks, *searches(folder)):
+    for benchmark in (*commands, *hardest, *checks, *specs, *searches(folder)):
         if only in benchmark.label:
             yield row(benchmark, folder, other, runs)
 

@@ -5,8 +5,6 @@ import re
 
 import pytest
 
-from quorate.spec.compiler import system as compiler
-from quorate.workers.processes import start_method
 from tests.cli.running import quorate, refused
 from tests.cli.test_specs import COUNTER, HEAD, LOCK, lines, run
 from tests.spec_examples import FOLDER
@@ -191,22 +189,6 @@ def test_a_trigger_that_never_holds_is_a_warning(run, body):
 def test_the_ranges_of_parameters_are_named(run):
     body = COUNTER.replace("up(self)", "up(self, by: Annotated[int, q.Range(0, 1)])")
     assert "Actions take by from 0 to 1." in lines(run(body.replace("< 25", "< 31")))
-
-
-def test_a_step_that_the_compiler_drops_is_noticed(run, monkeypatch):
-    if not start_method().inherits:
-        pytest.skip("the workers do not see the patch")
-    compile_ = compiler.Compiler.compiled
-
-    def without_steps(self):
-        spec = compile_(self)
-        never = [compiler.replace(a, guard=compiler.FALSE) for a in spec.system.actions]
-        return compiler.replace(spec, system=compiler.replace(spec.system, actions=tuple(never)))
-
-    monkeypatch.setattr(compiler.Compiler, "compiled", without_steps)
-    result = run(COUNTER, "--claim", "is-small")
-    assert "PYTHON DISAGREES with the proof" in result.stdout
-    assert result.returncode == 3
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,6 @@ from hypothesis import HealthCheck, given, reject
 from hypothesis import strategies as st
 
 import quorate as q
-from quorate.checker.accept import objection_to
 from quorate.checker.specs.model import SpecModel
 from quorate.evidence.translation.agreement import Disagreement
 from quorate.evidence.translation.exploration import NotCompared, compare
@@ -23,6 +22,7 @@ from tests.evidence.translation import mutants
 from tests.evidence.translation.examples import EXAMPLES, for_any_size, spec_of, translations
 from tests.evidence.translation.planted import plant, source
 from tests.spec.compiler.agreement import module_of
+from tests.spec.compiler.constructs import PROCESSES
 from tests.spec.fuzzing.strategies import KINDS, extended_steps
 from tests.sweeping import examples, one_in
 
@@ -154,8 +154,8 @@ def test_no_construct_raises_a_false_alarm(example):
         compare(compiled)
 
 
-@examples(4, suppress_health_check=list(HealthCheck))
-@given(st.one_of(extended_steps(), *KINDS.values()))
+@examples(2, suppress_health_check=list(HealthCheck))
+@given(st.one_of(extended_steps("extended"), extended_steps("derived"), *KINDS.values()))
 def test_no_generated_spec_raises_a_false_alarm(text):
     try:
         every = [*translations(module_of(text)["Generated"])]
@@ -163,25 +163,6 @@ def test_no_generated_spec_raises_a_false_alarm(text):
         reject()
     for compiled in every:
         compare(compiled)
-
-
-FAMILIES = Path(q.__file__).parent / "families"
-CLUSTERS = sorted(p.name for p in FAMILIES.glob("*/examples/*") if "windows" not in p.parts[-3])
-
-
-@pytest.mark.parametrize("example", CLUSTERS)
-def test_the_specs_of_the_families_agree_with_cpython(example):
-    loaded = q.load(next(FAMILIES.glob(f"*/examples/{example}")))
-    claims = (*loaded.family.claims(loaded.config), *loaded.family.claims_on_request(loaded.config))
-    models = (scenario.model() for scenario in dict.fromkeys(claim.scenario for claim in claims))
-    by_spec = {
-        model.instance.spec.__name__: model for model in models if isinstance(model, SpecModel)
-    }
-    assert by_spec
-    print("SPECS", example, [*by_spec])
-    for model in by_spec.values():
-        compare(model.translation)
-        assert objection_to(model, on_work=pytest.fail) is None, "check would repeat the work"
 
 
 @pytest.mark.parametrize(
@@ -195,7 +176,7 @@ def test_the_specs_of_the_families_agree_with_cpython(example):
         ),
         ("execution.py", "Execution.fail", "self.errors +=", "self.maybe + 1 > 0"),
         ("layout.py", "UnboundedListLayout.write", "fo.less", "self.xs.insert(self.x * 2, 5)"),
-        ("process_state.py", "ProcessLayout._keeps", "or_", "quorum_write"),
+        ("process_state.py", "ProcessLayout.write", "if_", PROCESSES[0]),
     ],
 )
 def test_a_mutant_of_the_compiler_is_caught(file, function, old, example):

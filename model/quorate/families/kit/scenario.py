@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from copy import copy
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, lru_cache
 from typing import Any, ClassVar, Protocol, Self, TypeVar
 
@@ -12,6 +12,7 @@ from quorate.checker.fault_scope import Restrictable, scope_of
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import SpecMutant
 from quorate.checker.specs.model import SpecModel
+from quorate.evidence.translation.agreement import Translation
 from quorate.families.kit import stored
 from quorate.families.kit.runs import named
 from quorate.spec.instance import Method, SpecInstance
@@ -99,11 +100,19 @@ class ScenarioModel(SpecModel):
     scenario: Any = None
 
     @cached_property
-    def grounding(self) -> Grounding:
+    def _unrestricted(self) -> Grounding:
         if self.errors or self.without:
-            grounding = SpecModel(self.instance, self.errors, self.without, self.adders).grounding
-        else:
-            grounding = _grounding(self.instance, adders=self.adders)
+            return SpecModel(self.instance, self.errors, self.without, self.adders).grounding
+        return _grounding(self.instance, adders=self.adders)
+
+    @cached_property
+    def translation(self) -> Translation:
+        """CPython also takes the faults that the scenario excludes."""
+        return replace(super().translation, grounding=self._unrestricted)
+
+    @cached_property
+    def grounding(self) -> Grounding:
+        grounding = self._unrestricted
         if scope_of(self.scenario):
             # Other scenarios share the cached grounding.
             grounding = copy(grounding)
