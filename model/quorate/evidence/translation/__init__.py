@@ -1,5 +1,6 @@
 """Tests a compiled spec against the Python that it was compiled from.
 
-`exploration` chooses the states and arguments, which `samples` generates. `agreement` runs a method
-in CPython and states what the formulas must then say, and `expectations` evaluates those formulas.
+`exploration` chooses the states and arguments, from random `samples` and from z3's `solutions`.
+`agreement` runs a method in CPython and states what the formulas must then say, and `expectations`
+evaluates those formulas. `backends` repeats a few comparisons on what the solvers get.
 """

@@ -18,7 +18,8 @@ from quorate.errors import EvidenceError, InputError
 from quorate.evidence.translation.agreement import Agreement, Translation
 from quorate.evidence.translation.backends import check_backend
 from quorate.evidence.translation.expectations import SOLVER_WORK, TooMuchWork
-from quorate.evidence.translation.samples import EndlessCall, Samples, encodes_values, numbers_in
+from quorate.evidence.translation.samples import EndlessCall, Samples
+from quorate.evidence.translation.solutions import encodes_values, numbers_in, solutions
 from quorate.spec.compiler import logic
 from quorate.spec.compiler.layout import Layout
 from quorate.spec.instance import Method
@@ -273,7 +274,7 @@ class _Exploration:
         at.work += SOLVER_WORK
         is_whole, layouts = self._translation.is_whole, self._layouts(goal.method)
         with suppress(UntranslatableError, *_ABANDONED), at.patient(goal.is_required):
-            for values in at.python.satisfying(goal.formula, layouts, insists=goal.is_required):
+            for values in solutions(at.python, goal.formula, layouts, insists=goal.is_required):
                 for _ in range(3 if is_whole else 20):
                     self._try(at, goal.method, {**at.python.any_state(), **values})
                     if goal.witnesses:

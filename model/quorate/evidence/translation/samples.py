@@ -1,29 +1,20 @@
-"""Generates well-typed states and arguments for a compiled spec, reachable or not."""
+"""Generates random well-typed states and arguments for a compiled spec, reachable or not."""
 
-import math
 import sys
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
-from functools import cache, cached_property, partial
-from itertools import islice, product
+from functools import cache, cached_property
 from types import FrameType
 from typing import Any, TypeVar
 
 from quorate.evidence.translation.expectations import (
-    PATIENT,
-    Expectation,
-    Fact,
     Tables,
-    TooMuchWork,
-    applications,
-    is_wide,
-    values_in,
 )
 from quorate.spec import types
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.compiler.inference import NEVER
-from quorate.spec.compiler.layout import Layout, Row
+from quorate.spec.compiler.layout import Layout
 from quorate.spec.compiler.process_state import ProcessLayout
 from quorate.spec.instance import MISSING, Method
 from quorate.spec.interpreter import Arguments, SpecError, SpecState
@@ -33,15 +24,13 @@ from quorate.spec.types import DictType, IntType, ListType, RecordType, SetType,
 from quorate.spec.values import fields, shown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import SparseTable
-from quorate.system.first_order.solver import Model, Solver
-from quorate.system.first_order.translation import leaves
-from quorate.system.first_order.windows import confined, is_unbounded, narrowed
+from quorate.system.first_order.solver import Solver
 
 _T = TypeVar("_T")
 _SMALL_INTS = (-2, -1, 0, 0, 0, 1, 1, 1, 2, 2, 3, 4)
 _PLAIN = (types.SortType, types.BoolType, types.EnumType)
 _OTHER_VALUES = (0.0, 0.5, 1.0, 2.5, "", "a", b"")
-_MOST_ITEMS, _MOST_ROWS, _MOST_LINES = 256, 5000, 200_000
+_MOST_LINES = 200_000
 
 
 class EndlessCall(BaseException):
@@ -60,6 +49,10 @@ class Samples(Sampler):
     @cached_property
     def sizes(self) -> fo.Sizes:
         return {sort.__name__: len(members) for sort, members in self.members.items()}
+
+    @cached_property
+    def solver(self) -> Solver:
+        return Solver(self.spec.system.sorts, self.sizes)
 
     # Running the spec
 
@@ -125,8 +118,7 @@ class Samples(Sampler):
             case DictType(key, item) if self._is_small(key) and random.random() < 0.6:
                 return {own: self.sample(item) for own in types.values_of(key, self.members)}
             case ListType(cls, item, longest):
-                length = min(self._length(item), _MOST_ITEMS if longest is None else longest)
-                return cls(self.sample(item) for _ in range(length))
+                return cls(self.sample(item) for _ in range(self._length(item))[:longest])
             case types.OtherType(fields=()):
                 fitting = [v for v in _OTHER_VALUES if types.has_type(v, type_, self.members)]
                 return random.choice(fitting) if fitting else type_.cls()
@@ -247,78 +239,7 @@ class Samples(Sampler):
         with self._running("a constructor"):
             return {name: argument(name, t) for name, t in self._parameters[method.name].items()}
 
-    # States from z3
-
-    @cached_property
-    def solver(self) -> Solver:
-        return Solver(self.spec.system.sorts, self.sizes)
-
-    def satisfying(
-        self, formula: fo.Term, layouts: Mapping[str, Layout], *, insists: bool
-    ) -> Iterator[dict[str, Any]]:
-        """Ask z3 for values of the layouts that a formula reads, with small ints if possible."""
-        windows: list[range | None] = [None]
-        numbers = numbers_in(formula)
-        if is_unbounded([formula]):
-            # z3 finds a large set much sooner if it is told where the items are.
-            counts = (n for n in numbers if insists and 3 < n <= _MOST_ITEMS)
-            windows = [range(2), range(-1, 4), None, *(range(n + 2) for n in counts)]
-        layouts, encodes = _read_by(formula, layouts), encodes_values(formula, layouts)
-        symbols = [symbol for layout in layouts.values() for symbol in layout.symbols]
-        has_wide_keys = any(is_wide(domain) for symbol in symbols for domain in symbol.arguments)
-        width = max((sum(map(fo.is_infinite, symbol.arguments)) for symbol in symbols), default=0)
-        for window in (own for own in windows if len(own or ()) ** width <= _MOST_ITEMS + 2):
-            asked = fo.and_(formula, encodes)
-            asked = narrowed(confined(asked, window), window) if window else asked
-            model = self.solver.check([asked], math.inf, attempts=3 if insists else 1)
-            if not isinstance(model, Model):
-                continue
-            keys = window or (_numbers_of(model, formula) if has_wide_keys else ())
-            values = self.decoded(layouts, {s: _ModelTable(s, model, keys) for s in symbols})
-            # A finite part of z3's model need not be well-typed.
-            typing = Expectation([Fact(encodes)], self.encoded(layouts, values), self.sizes)
-            if not has_wide_keys or typing.is_met(PATIENT, lambda: self.solver):
-                yield values
-
-
-def numbers_in(*formulas: fo.Term) -> list[int]:
-    return sorted({part.data for part in leaves(*formulas) if type(part.data) is int})
-
-
-def encodes_values(formula: fo.Term, layouts: Mapping[str, Layout]) -> fo.Term:
-    """Return the condition that the formula's symbols encode Python values."""
-    read = _read_by(formula, layouts).values()
-    return fo.and_(*(layout.is_canonical((), fo.TRUE) for layout in read))
-
 
 def locals_of(position: str) -> str:
     """Return the attribute with a process's variables, given the attribute with its position."""
     return position.removesuffix(PC) + LOCALS
-
-
-def _read_by(formula: fo.Term, layouts: Mapping[str, Layout]) -> Mapping[str, Layout]:
-    return {n: own for n, own in layouts.items() if not formula.symbols.isdisjoint(own.symbols)}
-
-
-def _numbers_of(model: Model, formula: fo.Term) -> list[int]:
-    """List the ints that may be keys in a model, beginning with those that the formula uses."""
-    atoms = (term for term in applications(formula) if term.arguments)
-    used = (model.value(key) for atom in atoms for key in atom.arguments if not key.free)
-    return [*dict.fromkeys(n for n in (*used, *model.window) if type(n) is int)]
-
-
-class _ModelTable(SparseTable):
-    """Lists a relation of z3's model within some `keys`, and reads other rows on demand."""
-
-    def __init__(self, symbol: fo.Symbol, model: Model, keys: Iterable[int]) -> None:
-        self._read = partial(model.read, symbol(*symbol.parameters))
-        self._reads = 0
-        rows = product(*(values_in(domain, model.sizes, keys) for domain in symbol.arguments))
-        listed = islice(rows, _MOST_ROWS if symbol.result == fo.Truth() else 0)
-        super().__init__(symbol, ((row, self._read(row)) for row in listed))
-
-    def __missing__(self, row: Row) -> fo.Scalar:
-        self._reads += 1
-        if self._reads > _MOST_ROWS:
-            raise TooMuchWork
-        return self._read(row)
