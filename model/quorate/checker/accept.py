@@ -20,7 +20,7 @@ from quorate.evidence.obligation import Discharged, Obligation
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.evidence.replay import Replayer
 from quorate.evidence.translation.exploration import compare
-from quorate.spec.reading import is_users
+from quorate.spec.reading import is_built_in
 from quorate.system import Lemma, Property, Proved, Refuted, Sometimes, System, Unknown, Verdict
 from quorate.system.counting.bit_laws import needs_laws
 from quorate.system.transforms.reduction import reduced
@@ -144,7 +144,7 @@ def objection_to(
 
     The tests compare quorate's own specs, and CPython cannot run a spec without some of its guards.
     """
-    if not (isinstance(model, SpecModel | AnySizeSpecModel) and is_users(model.instance.spec)):
+    if not isinstance(model, SpecModel | AnySizeSpecModel) or is_built_in(model.instance.spec):
         return None
     if model not in _OBJECTIONS and not model.translation.spec.lacks_guards:
         try:

@@ -400,15 +400,20 @@ class SpecInstance:
         tried = {name: values for name, values in tried.items() if name not in indexes}
         return replace(method, parameters=parameters, sources=sources, tried=tried, indexes=indexes)
 
-    @cached_property
-    def numbers(self) -> list[int]:
-        """The ints that the spec names, in the order of their magnitude."""
+    @property
+    def named_values(self) -> list[Any]:
+        """The literals and constants that the spec names, with their parts."""
         named = [*self.constants.values(), *self.sizes.values()]
         named += (value for _, value in class_values(self.spec))
         for function in functions_of(self.spec):
             named += (value for _, value in named_by(function))
             named += (code.co_consts for code in codes_of(function))
-        values = (v.stop if isinstance(v, range) else v for v in within(named))
+        return [*within(named)]
+
+    @cached_property
+    def numbers(self) -> list[int]:
+        """The ints that the spec names, in the order of their magnitude."""
+        values = (v.stop if isinstance(v, range) else v for v in self.named_values)
         return sorted({value for value in values if type(value) is int}, key=abs)
 
     @cached_property

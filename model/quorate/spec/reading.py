@@ -41,6 +41,11 @@ def is_users(owner: Any) -> bool:
     return package == "__main__" or package not in _LIBRARIES
 
 
+def is_built_in(spec: type) -> bool:
+    """Whether a spec and all its bases are part of quorate."""
+    return all(base.__module__.startswith("quorate.") for base in spec.__mro__[:-1])
+
+
 def is_installed_file(file: str | None) -> bool:
     return not {"site-packages", "dist-packages"}.isdisjoint(Path(file or "").parts)
 

@@ -149,16 +149,9 @@ def _correct(example):
 
 def _losses(right, wrong):
     """Yield formulas for what the right translation can do and the wrong one cannot."""
-
-    def fails_at_start(spec):
-        initial = spec.errors.system.initial if spec.errors else fo.FALSE
-        return fo.substituted(initial, {}, {FAILED: fo.TRUE})
-
-    def fails_in_state(spec):
-        return fo.not_(spec.errors.invariant.formula) if spec.errors else fo.FALSE
-
-    for formula_of in (lambda spec: spec.system.initial, fails_at_start, fails_in_state):
-        yield fo.and_(formula_of(right.spec), fo.not_(formula_of(wrong.spec)))
+    yield fo.and_(right.system.initial, fo.not_(wrong.system.initial))
+    yield fo.and_(right.fails_at_start, fo.not_(wrong.fails_at_start))
+    yield fo.and_(right.fails_in_state, fo.not_(wrong.fails_in_state))
     for name, action in right.actions.items():
         other = wrong.actions[name]
         yield fo.and_(right.failures[name], fo.not_(wrong.failures[name]))

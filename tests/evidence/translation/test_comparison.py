@@ -3,6 +3,7 @@
 import os
 import subprocess
 import sys
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
@@ -10,6 +11,7 @@ from hypothesis import HealthCheck, given, reject
 from hypothesis import strategies as st
 
 import quorate as q
+from quorate.checker.accept import objection_to
 from quorate.checker.specs.model import SpecModel
 from quorate.evidence.translation.agreement import Disagreement
 from quorate.evidence.translation.exploration import NotCompared, compare
@@ -24,7 +26,7 @@ from tests.evidence.translation.planted import plant, source
 from tests.spec.compiler.agreement import module_of
 from tests.spec.compiler.constructs import PROCESSES
 from tests.spec.fuzzing.strategies import KINDS, extended_steps
-from tests.sweeping import examples, one_in
+from tests.sweeping import examples, more, one_in
 
 pytestmark = pytest.mark.slow
 
@@ -32,6 +34,7 @@ BREAK = "self.is_broken = bug()"
 INTS = "x: int = 0; y: int = 0"
 WIDE = "Annotated[int, q.Range(0, 10**6)]"
 NETWORK = "q.Network, messages=Data, loses=True"
+GROWING = "log: list[float] = []\n    @q.action\n    def grow(self): self.log.append(1)"
 DEEP = "self.x == 123_456 and self.y == 3 * self.x + 1"
 
 
@@ -77,6 +80,16 @@ HIDING_PLACES = {
     "a lemma": source("return not bug()", role="lemma"),
     "sometimes": source("return bug()", role="sometimes"),
     "each_step": source("return not bug()", role="each_step", parameters="after"),
+    "a branch of each_step": source(
+        f"return not ({DEEP} and after.x and bug())", INTS, role="each_step", parameters="after"
+    ),
+    "a large bound": source("self.x = min(self.x + 1, 65_535 + bug())", INTS),
+    "a branch for a large set": source(f"if len(self.s) >= 6:\n    {BREAK}", "s: set[int] = set()"),
+    "an omitted guard": behind("self.clock > 950.5", "clock: float = 0.0"),
+    "a long omitted log": behind("len(self.log) > 30", GROWING),
+    "a guard that is always false": source(
+        "q.require(bug() and len(self.log) > 30)", GROWING.replace("float", "int")
+    ),
     "a trigger": source("return bug(), self.is_broken", role="leads_to"),
     "a goal": source("return not bug()", role="eventually"),
     "a constraint": source("return bug()", role="constraint"),
@@ -124,24 +137,42 @@ def test_a_bug_in_the_grounding_is_found(monkeypatch, role):
 
 def test_an_action_must_be_compared_unless_it_is_never_enabled():
     compare(for_any_size(module_of(behind("2 * self.x == 2 * self.y + 1"))["Tested"]))
-    with pytest.raises(NotCompared, match="tested"):
-        compare(for_any_size(module_of(behind("len(Node) > 100_000"))["Tested"]))
+    for guard in ("len(Node) > 100_000", "f'{self.x}' == '7654321'"):
+        with pytest.raises(NotCompared, match="tested"):
+            compare(for_any_size(module_of(behind(guard))["Tested"]))
+
+
+@pytest.mark.parametrize(
+    "body",
+    ["self.x = self.x * self.x + 2", "self.y = sum(1 for a in range(self.x) for b in range(9999))"],
+)
+def test_a_runaway_step_does_not_stall_the_comparison(body):
+    compare(for_any_size(module_of(source(body, INTS))["Tested"]))
+
+
+def test_only_the_specs_of_quorate_itself_are_exempt(monkeypatch):
+    spec = module_of(source(BREAK))["Tested"]
+    spec.__module__ = "mailbox"
+    plant(monkeypatch)
+    assert isinstance(objection_to(SpecModel(SpecInstance(spec))), Disagreement)
 
 
 def test_the_samples_do_not_depend_on_hashes():
     program = (
-        "from quorate.evidence.translation.exploration import _Exploration\n"
+        "import sys\n"
+        "from quorate.evidence.translation import exploration\n"
         "from tests.evidence.translation.examples import *\n"
-        "for name in ('two_phase', 'fenced_ledger'):\n"
-        "    (run := _Exploration(for_any_size(spec_of(name)), lambda: None)).run()\n"
-        "    print(run._work(), run._random.random())"
+        "exploration.check_backend = lambda _, sizes: print(\n"
+        "    [at.work for at in sizes], sizes[0].python.random.random(), file=sys.__stdout__)\n"
+        "for name in ('two_phase', 'queue_lock'):\n"
+        "    exploration.compare(for_any_size(spec_of(name)))"
     )
     root, command = Path(__file__).parents[3], [sys.executable, "-c", program]
     first, second = (
         subprocess.check_output(command, cwd=root, env={**os.environ, "PYTHONHASHSEED": seed})
         for seed in "12"
     )
-    assert first == second
+    assert first == second != b""
 
 
 def test_every_operation_can_be_evaluated():
@@ -154,15 +185,21 @@ def test_no_construct_raises_a_false_alarm(example):
         compare(compiled)
 
 
+GENERATED = {kind: extended_steps(kind) for kind in ("extended", "derived")}
+
+
+@pytest.mark.parametrize("kind", [*GENERATED, *more(KINDS)])
 @examples(2, suppress_health_check=list(HealthCheck))
-@given(st.one_of(extended_steps("extended"), extended_steps("derived"), *KINDS.values()))
-def test_no_generated_spec_raises_a_false_alarm(text):
+@given(st.data())
+def test_no_generated_spec_raises_a_false_alarm(kind, data):
     try:
-        every = [*translations(module_of(text)["Generated"])]
+        every = [*translations(module_of(data.draw((GENERATED | KINDS)[kind]))["Generated"])]
     except q.InputError:
         reject()
     for compiled in every:
-        compare(compiled)
+        # A random guard that a slice leaves out may never be true.
+        with suppress(() if compiled.is_whole else NotCompared):
+            compare(compiled)
 
 
 @pytest.mark.parametrize(
@@ -175,6 +212,7 @@ def test_no_generated_spec_raises_a_false_alarm(text):
             "any(quorum <= self.a for quorum in self.quorums)",
         ),
         ("execution.py", "Execution.fail", "self.errors +=", "self.maybe + 1 > 0"),
+        ("system.py", "_error_check", "and_(not_(FAILED()), not_", "self.x += 1; self.y = self.x"),
         ("layout.py", "UnboundedListLayout.write", "fo.less", "self.xs.insert(self.x * 2, 5)"),
         ("process_state.py", "ProcessLayout.write", "if_", PROCESSES[0]),
     ],

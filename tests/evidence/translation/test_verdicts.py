@@ -92,6 +92,12 @@ def test_recheck_repeats_the_comparison(monkeypatch):
     assert not [line for line in run.stdout.splitlines() if line.startswith("CONFIRMED")]
 
 
+def test_a_brief_search_backs_the_comparison_up(monkeypatch):
+    monkeypatch.setattr(accept, "compare", lambda *_: None)
+    run = check(source("self.is_broken = bug()"))
+    assert ("PYTHON DISAGREES" in run.stdout, run.returncode) == (True, 1)
+
+
 def test_a_crash_of_the_comparison_is_no_proof(monkeypatch):
     monkeypatch.setattr(accept, "compare", lambda *_: 1 / 0)
     assert verdicts(check(source("pass"), "--json")) == ["proved", "unknown"]

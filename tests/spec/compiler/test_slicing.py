@@ -90,6 +90,7 @@ class Spec(q.Spec):
     def step(self, node: Node):
 {body}
 """
+MODE = "import enum\nclass Mode(enum.Enum):\n    A = [0]"
 EVERY = {"held", "votes", "flag"}
 
 
@@ -194,6 +195,7 @@ def check_every_step_is_kept(instance, slice_):
         ("d = {}\nif self.log:\n    d.update(self.votes)\n    d[node].clear()", "votes"),
         ("empty(self.held)\nself.flag = bool(self.held)", "held flag"),
         ("getattr(self, 'held').clear()", "held votes flag"),
+        ("self.votes.keys().mapping[node].clear()", "held votes flag"),
         ("setattr(self, 'flag', True)", "held votes flag"),
         ("[self][len(self.log) * 0].held.clear()", "held votes flag"),
     ],
@@ -239,11 +241,18 @@ def test_a_slice_loses_a_record_that_omitted_code_may_change(body, lost):
         ("SEEN = {1: set()}", "SEEN[1].add(1)", "bool(SEEN[1])"),
         ("SEEN = False", "global SEEN\nSEEN = True", "SEEN"),
         ("class Options:\n    seen = False", "Options.seen = True", "Options.seen"),
+        ("def count(): pass\ncount.seen = False", "count.seen = True", "count.seen"),
+        (f"{MODE}\nMode.A.seen = False", "Mode.A.seen = True", "Mode.A.seen"),
     ],
 )
 def test_a_global_that_omitted_code_changes_is_no_constant(before, change, read):
     assert "flag" in kept(compile_slice(instance_with(f"self.flag = {read}", before)))
     assert "flag" not in kept(compile_slice(instance_with(f"{change}\nself.flag = {read}", before)))
+
+
+def test_a_mutable_object_that_was_not_analysed_is_no_constant():
+    body = "Mode.A.value[0] += 1\nself.flag = Mode.A.value[0] > 0"
+    assert "flag" not in kept(compile_slice(instance_with(body, MODE)))
 
 
 def test_a_string_from_an_omitted_attribute_may_be_any_string():

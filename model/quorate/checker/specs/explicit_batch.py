@@ -30,12 +30,14 @@ from quorate.checker.specs.translations import TranslationCheck, Withdrawn
 from quorate.engines.spec_search.search import ENGINE
 from quorate.errors import InputError
 from quorate.evidence.certificates.making import search_certificate
+from quorate.evidence.translation.agreement import Disagreement
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
 from quorate.spec.language import ANY, LIVENESS, Role
 from quorate.system import ActionKind, Refuted, Unknown
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order.terms import TRUE, Invariant, Sizes, or_
+from quorate.text import number_of
 
 TURNS = ((0.7, 2.0), (4.0, math.inf))
 """The seconds that the symbolic engines and then the search get in each of their first turns."""
@@ -52,8 +54,9 @@ _FOR_PROCESSES = 2.0
 """The search starts with these seconds if there are processes, whose long traces slow solvers."""
 SHARE = 1 / 2
 """Of the time of one query, which the search gets for all queries about a compiled spec."""
-WARNING, SHORTENING = 5000, 20_000
-"""The calls of a search for a deadlock to warn of, and of a search for a shorter trace."""
+CHECKING, WARNING, SHORTENING = 500, 5000, 20_000
+"""The calls of a search that checks a proof, that looks for a deadlock to warn of, and
+that looks for a shorter run."""
 
 
 @dataclass
@@ -122,6 +125,8 @@ class ExplicitBatch:
         result = self.translations.applied_to(self._decided(query, symbolic), query.model())
         if isinstance(result.answer, Withdrawn):
             result = self._without_compiler(result)
+        elif isinstance(result.answer, ProofFound) and result.answer.engine != ENGINE:
+            result = self._unless_contradicted(result)
         if is_open(result) and isinstance(model := query.model(), SpecModel):
             self.begins()
             result = with_failed_step(result, model.compiled, model.grounding.sizes, self.seconds)
@@ -221,6 +226,17 @@ class ExplicitBatch:
         if not result.is_undecided or not isinstance(model, SpecModel):
             return result
         return without_deadlock(query, model.compiled, model.grounding.sizes) or result
+
+    def _unless_contradicted(self, proof: Result) -> Result:
+        """Search briefly, since single steps cannot test how liveness and fairness are encoded."""
+        found, model = self._searched(proof.query, self.seconds, CHECKING), proof.query.model()
+        if found.trace is None:
+            return proof
+        if isinstance(model, SpecModel) and model.compiled.has_suspected_errors:
+            return found  # The proof's condition has excluded these steps.
+        steps = number_of(len(found.trace), "step")
+        error = Disagreement(f"a trace of {steps} contradicts the proof about {proof.title}")
+        return self.translations.noted(replace(found, disagreement=str(error)))
 
     def _without_compiler(self, withdrawn: Result) -> Result:
         """Decide a query by a search that takes nothing on the compiler's word."""

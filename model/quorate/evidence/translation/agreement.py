@@ -98,9 +98,22 @@ class Translation:
         failures = dict.fromkeys(self.actions, fo.FALSE)
         for action in self.spec.errors.system.actions if self.spec.errors else ():
             if FAILED in action.updates:
-                fails = fo.and_(action.guard, action.updates[FAILED])
+                fails = fo.and_(action.guard, action.updates[FAILED], self._flag_is_reported)
                 failures[action.name.removesuffix(RAISES)] = fails
         return failures
+
+    @cached_property
+    def fails_at_start(self) -> fo.Term:
+        initial = self.spec.errors.system.initial if self.spec.errors else fo.FALSE
+        return fo.and_(fo.substituted(initial, {}, {FAILED: fo.TRUE}), self._flag_is_reported)
+
+    @cached_property
+    def fails_in_state(self) -> fo.Term:
+        return fo.not_(self.spec.errors.invariant.formula) if self.spec.errors else fo.FALSE
+
+    @property
+    def _flag_is_reported(self) -> fo.Term:
+        return fo.substituted(self.fails_in_state, {}, {FAILED: fo.TRUE})
 
     @cached_property
     def enabled(self) -> Mapping[str, fo.Term]:
@@ -157,8 +170,9 @@ class Agreement:
     translation: Translation
     python: Samples
     work: int = 0
-    _is_patient: bool = False
     met: list[tuple[Observation, Expectation]] = field(default_factory=list)
+    """The comparisons so far, for the backends to repeat."""
+    _is_patient: bool = False
     _fitting: set[Hashable] = field(default_factory=set)
 
     @contextmanager
@@ -173,29 +187,27 @@ class Agreement:
     def starts(self, before: SpecState, arguments: Mapping[str, Arguments]) -> list[SpecState]:
         """Run the `init` methods, and return the initial state unless they reject it."""
         state, seen = before, Observation("init", {}, before, before)
+        fails = self.translation.fails_at_start
         for method in self.python.instance.with_role(Role.INIT):
             self.work += _CALL_WORK
             outcomes = self.python.outcomes(method, state, arguments[method.name])
             picked, outcome = next(outcomes, ({}, None))
             seen = Observation(method.name, picked, state, outcome)
             if isinstance(outcome, SpecError) and self.translation.has_every_error:
-                errors = self.translation.spec.errors
-                fails = fo.and_(FAILED(), errors.system.initial) if errors else fo.FALSE
                 self._expect(seen, [Fact(fails)], {}, "raises no error")
             if outcome is None or isinstance(outcome, SpecError):
                 return []
             state = outcome
         tables = self._encoded_result(seen)
-        if not self._has_suspected_start():
+        if not self._is_suspected(fails, {}):
             initial = Fact(self.translation.system.initial)
             self._expect(seen, [initial], tables, "does not give that initial state")
         return [state]
 
-    def _has_suspected_start(self) -> bool:
-        spec = self.translation.spec
-        if not (spec.has_suspected_errors and spec.errors):
-            return False
-        return self.holds(fo.and_(FAILED(), spec.errors.system.initial), {})
+    def _is_suspected(self, fails: fo.Term, tables: Tables) -> bool:
+        """Whether a step is missing on purpose, which the proof's condition then says."""
+        may_lack_steps = self.translation.spec.has_suspected_errors
+        return may_lack_steps and self._is_met(self._expectation([Fact(fails)], tables))
 
     def call(self, method: Method, state: SpecState, arguments: Arguments) -> list[SpecState]:
         """Compare an action or a property of one state, and return the states after the call."""
@@ -223,8 +235,7 @@ class Agreement:
             seen = Observation(name, picked, state, outcome)
             if not isinstance(outcome, SpecError):
                 following.append(outcome)
-                # Such a step is missing on purpose, and the proof's condition says so.
-                if not (translation.spec.has_suspected_errors and self.holds(fails, tables)):
+                if not self._is_suspected(fails, tables):
                     self._step(seen, tables)
             elif translation.has_every_error:
                 self._expect(seen, [Fact(fails)], tables, "raises no error")
@@ -251,14 +262,15 @@ class Agreement:
                 name = f"after {call(seen.method, seen.arguments)}, {method.name}"
                 about = Observation(name, arguments, seen.state, result)
                 if own := _facts_about(claim.formulas[action.name], result, fails):
-                    self._expect(about, facts + own if step.picks else own, tables, _OTHER_RESULT)
+                    self._expect(
+                        about, facts + own if step.picks else own, tables, _instead_of(result)
+                    )
 
     def _property(
         self, method: Method, state: SpecState, arguments: Arguments, tables: Tables
     ) -> None:
-        spec = self.translation.spec
-        claim = spec.properties.get(method.name)
-        fails = fo.not_(spec.errors.invariant.formula) if spec.errors else fo.FALSE
+        claim = self.translation.spec.properties.get(method.name)
+        fails = self.translation.fails_in_state
         if isinstance(claim, Response):
             result = self._result(method, arguments, state)
             facts = [Fact(fails)]
@@ -280,7 +292,7 @@ class Agreement:
                 facts = []
         if facts:
             seen = Observation(method.name, arguments, state, result)
-            self._expect(seen, facts, tables, _OTHER_RESULT)
+            self._expect(seen, facts, tables, _instead_of(result))
 
     def _verdict(self, method: Method, *states: SpecState) -> tuple[Arguments, Any]:
         """Return the arguments that decide a property, and its result, which is None if a sample
@@ -366,9 +378,6 @@ class Agreement:
     def _expectation(self, facts: Sequence[Fact], tables: Tables) -> Expectation:
         return Expectation(facts, tables, self.python.sizes)
 
-    def holds(self, formula: fo.Term, tables: Tables) -> bool:
-        return self._is_met(self._expectation([Fact(formula)], tables))
-
     def seems_to_hold(self, formula: fo.Term, tables: Tables) -> bool:
         expectation = self._expectation([Fact(formula)], tables)
         holds = expectation.seems_met(QUICK)
@@ -414,7 +423,10 @@ class Agreement:
         return "gives an invalid state"
 
 
-_OTHER_RESULT = "has another result"
+def _instead_of(result: object) -> str:
+    if isinstance(result, SpecError):
+        return "raises no error"
+    return f"is {not result}" if isinstance(result, bool) else "has another value"
 
 
 def _facts_about(formula: fo.Term, result: bool | SpecError | None, fails: fo.Term) -> list[Fact]:

@@ -4,10 +4,11 @@ The choices are seeded, and the work is counted in terms and calls instead of se
 result does not depend on the machine.
 """
 
+import gc
 import io
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import redirect_stderr, redirect_stdout, suppress
+from contextlib import ExitStack, redirect_stderr, redirect_stdout, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import cycle, islice
@@ -21,6 +22,7 @@ from quorate.evidence.translation.expectations import SOLVER_WORK, TooMuchWork
 from quorate.evidence.translation.samples import EndlessCall, Samples
 from quorate.evidence.translation.solutions import encodes_values, numbers_in, solutions
 from quorate.spec.compiler import logic
+from quorate.spec.compiler.execution import Paths
 from quorate.spec.compiler.layout import Layout
 from quorate.spec.instance import Method
 from quorate.spec.interpreter import SpecError, SpecState
@@ -30,12 +32,13 @@ from quorate.system.first_order import terms as fo
 from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
 from quorate.system.first_order.translation import UntranslatableError
 
-_SIZES = (3, 2, 4, 1, 5, 7)
+_SIZES = (3, 2, 4, 1, 5, 6, 7)
 _LARGEST_WALK, _LARGEST_SIZE, _LARGEST_NUMBER = 32, 256, 10_000
 _WORK, _WORK_PER_METHOD = 12_000, 1000
 """The work that the walks at all sizes share. The paths that they miss get twice as much."""
 _PER_METHOD, _PER_PATH = 8, 3
 """How many samples should run to the end of each method, and how many should take each path."""
+_LONG_WALK = 200
 _NO_INIT = Method("initial state", Role.INIT, None, (), lambda _: None)
 _ABANDONED = (TooMuchWork, EndlessCall, SpecError, RecursionError)
 """These end one sample. The `SpecError` comes from a constructor that rejects random values."""
@@ -57,9 +60,16 @@ def compare(translation: Translation, on_work: Callable[[], object] = lambda: No
 
     `on_work` is called between the parts of the test, so that a time limit can leave them out.
     """
-    # What a spec prints or does with the order of a set is irrelevant in an unreachable state.
     instance, ignored = translation.spec.instance, io.StringIO()
-    with redirect_stdout(ignored), redirect_stderr(ignored), separate_doubts(instance, {}):
+    with ExitStack() as stack:
+        # What a spec prints or does with the order of a set is irrelevant in an unreachable state.
+        stack.enter_context(redirect_stdout(ignored))
+        stack.enter_context(redirect_stderr(ignored))
+        stack.enter_context(separate_doubts(instance, {}))
+        if gc.isenabled():
+            # z3's models depend on the moments at which its terms are freed.
+            gc.disable()
+            stack.callback(gc.enable)
         _Exploration(translation, on_work).run()
 
 
@@ -101,6 +111,7 @@ class _Exploration:
             self._walk(at, work // len(agreements))
         goals = [goal for own in self._goals.values() for goal in own]
         missed = [goal for goal in goals if goal.is_required and not self._insist_on(goal)]
+        self._wander([goal for goal in goals if goal.is_required and not goal.witnesses])
         most_work = self._work() + 2 * work
         for goal in self._random.sample(goals, len(goals)):
             if goal.is_required or self._work() < most_work:
@@ -108,23 +119,24 @@ class _Exploration:
         self._on_work()
         check_backend(self._translation, agreements)
         self._on_work()
-        if missed:
-            raise NotCompared(missed[0].method.name)
+        for goal in (goal for goal in missed if not goal.witnesses):
+            raise NotCompared(goal.method.name)
 
     def _work(self) -> int:
         return sum(at.work for at in self._agreements.values() if at)
 
     def _goals_of(self, method: Method) -> Iterator[_Goal]:
-        guards = {action.name: action.guard for action in self._spec.system.actions}
-        guard = (
-            self._spec.init_guard[0] if method is self._init else guards.get(method.name, fo.TRUE)
-        )
+        guard = self._spec.init_guard[0] if method is self._init else fo.TRUE
+        paths = self._spec.paths.get(method.name, Paths([], []))
+        branches = [*paths.branches]
+        for action in (own for own in self._spec.system.actions if own.name == method.name):
+            guard = action.guard
+            branches += self._spec.step_branches(action)
         yield _Goal(method, guard, _PER_METHOD, is_required=True)
-        if paths := self._spec.paths.get(method.name):
-            ways = (*((branch, guard) for branch in paths.branches), *paths.exits)
-            for formula in dict.fromkeys(fo.and_(*conditions) for conditions in ways):
-                if formula not in (fo.FALSE, guard):
-                    yield _Goal(method, logic.exists(fo.free_in_order(formula), formula), _PER_PATH)
+        ways = (*((branch, guard) for branch in branches), *paths.exits)
+        for formula in dict.fromkeys(fo.and_(*conditions) for conditions in ways):
+            if formula not in (fo.FALSE, guard):
+                yield _Goal(method, logic.exists(fo.free_in_order(formula), formula), _PER_PATH)
 
     def _layouts(self, method: Method) -> Mapping[str, Layout]:
         """Return the layouts that the goals of a method read, by their names in a sample."""
@@ -140,7 +152,9 @@ class _Exploration:
         """The numbers in the source and the formulas that are too large to come up by chance."""
         formulas = (goal.formula for own in self._goals.values() for goal in own)
         numbers = {*self._spec.instance.numbers, *numbers_in(*formulas)}
-        return sorted(number for number in numbers if 3 < abs(number) <= _LARGEST_NUMBER)
+        # In a slice, a number may become the length of a list or a range.
+        largest = _LARGEST_NUMBER if self._translation.slice else math.inf
+        return sorted(number for number in numbers if 3 < abs(number) <= largest)
 
     @cached_property
     def _kept_sizes(self) -> fo.Sizes:
@@ -179,7 +193,7 @@ class _Exploration:
                 self._random,
                 spec=self._spec,
                 numbers=self._numbers,
-                may_loop=not self._translation.is_whole,
+                may_loop=bool(self._numbers) or not self._translation.is_whole,
             )
             self._agreements[key] = None
             with suppress(InputError, SpecError):
@@ -197,14 +211,38 @@ class _Exploration:
             at.work += 100  # Even a round whose samples are all abandoned counts.
             with suppress(*_ABANDONED):
                 if state is None or random.random() < 0.1:
-                    starts = (start for _ in range(5) for start in self._try(at, self._init, {}))
-                    state = next(starts, None) or at.python.any_state()
+                    state = self._first_state(at)
                 variant = at.python.arbitrary(state, random.choice((0, 0.5, 1, 1)))
                 for method in random.sample(self._methods, len(self._methods)):
                     self._try(at, method, variant)
                     state = random.choice(self._try(at, method, state) or [state])
                     if at.work > 2 * work:
                         return
+
+    def _wander(self, goals: Sequence[_Goal]) -> None:
+        """Take a long walk in search of states that enable the actions that have never run.
+
+        Their guards may have been left out of a slice, or wrongly compiled as False.
+        """
+        wanted = [goal for goal in goals if goal.method is not self._init]
+        if not (wanted and (at := self._at(self._uniform(3)))):
+            return
+        random, state = self._random, None
+        action = random.choice(actions := self._spec.instance.actions or self._methods)
+        for step in range(_LONG_WALK if self._translation.is_whole else 10 * _LONG_WALK):
+            self._on_work()
+            if not (wanted := [goal for goal in wanted if not goal.witnesses]):
+                return
+            with suppress(*_ABANDONED):
+                state = state if state and step % _LONG_WALK else self._first_state(at)
+                # Repeating an action fills a log or a counter much sooner.
+                action = random.choice(actions) if random.random() < 0.3 else action
+                state = random.choice(self._try(at, action, state) or [state])
+                self._try(at, random.choice(wanted).method, state)
+
+    def _first_state(self, at: Agreement) -> SpecState:
+        starts = (start for _ in range(5) for start in self._try(at, self._init, {}))
+        return next(starts, None) or at.python.any_state()
 
     def _try(self, at: Agreement, method: Method, given: _Sample) -> Sequence[SpecState]:
         """Compare one call, note the goals that it satisfies, and return the next states.
@@ -275,13 +313,11 @@ class _Exploration:
         is_whole, layouts = self._translation.is_whole, self._layouts(goal.method)
         with suppress(UntranslatableError, *_ABANDONED), at.patient(goal.is_required):
             for values in solutions(at.python, goal.formula, layouts, insists=goal.is_required):
+                # z3 does not know the guards that a slice has left out.
                 for _ in range(3 if is_whole else 20):
                     self._try(at, goal.method, {**at.python.any_state(), **values})
                     if goal.witnesses:
                         return True
-                # CPython may have rejected the step in code that z3 does not know.
-                if not is_whole:
-                    return True
         return False
 
 

@@ -29,12 +29,11 @@ from quorate.system.first_order.solver import Solver
 _T = TypeVar("_T")
 _SMALL_INTS = (-2, -1, 0, 0, 0, 1, 1, 1, 2, 2, 3, 4)
 _PLAIN = (types.SortType, types.BoolType, types.EnumType)
-_OTHER_VALUES = (0.0, 0.5, 1.0, 2.5, "", "a", b"")
-_MOST_LINES = 200_000
+_MOST_LINES, _MOST_BYTES, _MOST_BITS = 200_000, 5_000_000, 8000
 
 
 class EndlessCall(BaseException):
-    """Ends a call that runs for too long, as a loop can in a state that its author never meant."""
+    """Ends a call whose loop or result has grown too large, perhaps in an unreachable state."""
 
 
 @dataclass(frozen=True)
@@ -76,6 +75,14 @@ class Samples(Sampler):
                 yield
             finally:
                 sys.settrace(tracer)
+
+    def _check_types(self, method: Method, state: SpecState) -> None:
+        size = 0
+        for part in types.within([*state.values()]):
+            size += sys.getsizeof(part)
+            if size > _MOST_BYTES or (type(part) is int and part.bit_length() > _MOST_BITS):
+                raise EndlessCall
+        super()._check_types(method, state)
 
     # Encoding
 
@@ -120,9 +127,15 @@ class Samples(Sampler):
             case ListType(cls, item, longest):
                 return cls(self.sample(item) for _ in range(self._length(item))[:longest])
             case types.OtherType(fields=()):
-                fitting = [v for v in _OTHER_VALUES if types.has_type(v, type_, self.members)]
+                fitting = [v for v in self._other_values if types.has_type(v, type_, self.members)]
                 return random.choice(fitting) if fitting else type_.cls()
         return super().sample(type_)
+
+    @cached_property
+    def _other_values(self) -> list[Any]:
+        """Values for the types that are not compiled, near those that the spec names."""
+        floats = sorted({v for v in self.instance.named_values if type(v) in (int, float)})
+        return [0.5, "", b"", *(n + offset for n in floats for offset in (-0.5, 0.0, 0.5))]
 
     def _is_small(self, type_: Type) -> bool:
         return isinstance(type_, types.SortType) or count([type_], self.members) <= 9

@@ -69,8 +69,7 @@ def _attempts(formula: fo.Term, *, insists: bool) -> Iterator[tuple[fo.Term, ran
         for longest in (8, 2 * max(large, default=32)) if lengths else (0,):
             are_short = (fo.closed(within(length, fo.Numbers(0, longest))) for length in lengths)
             yield fo.and_(formula, *are_short), None
-    if insists:
-        yield from within_windows(*(range(number + 2) for number in large))
+    yield from within_windows(*(range(number + 2) for number in large if insists or number < 12))
 
 
 def numbers_in(*formulas: fo.Term) -> list[int]:

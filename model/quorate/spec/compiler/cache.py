@@ -12,6 +12,7 @@ from typing import Any, TypeAlias
 
 from quorate.errors import Place
 from quorate.spec.instance import SpecInstance
+from quorate.spec.reading import is_built_in
 from quorate.system.first_order.terms import Domain
 
 MOST_TABLES = 16
@@ -41,7 +42,7 @@ def method_table(instance: SpecInstance, settings: Hashable) -> MethodTable:
     Only quorate's own specs share a table. A user's program may change a global variable or a class
     between two compilations, which the lookup would not notice.
     """
-    if not all(cls.__module__.startswith("quorate.") for cls in instance.spec.__mro__[:-1]):
+    if not is_built_in(instance.spec):
         return _new_table()
     types = tuple(attribute.type for attribute in instance.attributes)
     members = tuple(instance.members.items())

@@ -199,7 +199,9 @@ class _Uses:
             lower(effects.attributes, name, level)
             return
         lower(effects.members, name, level)
-        effects.is_opaque |= is_private(name)
+        # A dict's keys count as only read, but their `mapping` leads to its values.
+        is_of_view = name == "mapping" and name not in effects.user_methods
+        effects.is_opaque |= is_private(name) or is_of_view
         if not self._is_self(node.value):
             self._visit(node.value, 0)
             return

@@ -2,6 +2,8 @@
 
 import ast
 import dis
+import enum
+import inspect
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from types import FunctionType
@@ -77,6 +79,8 @@ class Omissions:
             self._user_methods.update(*(vars(base) for base in cls.__mro__ if is_users(base)))
         self.rebound: set[str] = set()
         """The globals and class variables that some function may assign."""
+        self._levels: Levels = {}
+        self._analysed: set[int] = set()
         self._changed: set[int] = set()
         self._find_changed_constants()
 
@@ -134,7 +138,15 @@ class Omissions:
 
     def may_change(self, name: str, value: Any) -> bool:
         """Whether a global or a class variable may not be the constant that the compiler sees."""
-        return name in self.rebound or not self._changed.isdisjoint(types.changeable_in(value))
+        objects = {*types.changeable_in(value)}
+        return name in self.rebound or not objects <= self._analysed - self._changed
+
+    def may_assign(self, owner: Any, name: str) -> bool:
+        """Whether some function may assign this attribute of a function, a module or a label."""
+        if isinstance(owner, enum.Enum) and name in ("name", "value"):
+            name = f"_{name}_"
+        is_assigned = self._levels.get(name, READ) < 0 and name in getattr(owner, "__dict__", ())
+        return is_assigned and is_users(owner.__name__ if inspect.ismodule(owner) else owner)
 
     def unanalysable(self) -> Iterator[NotCompiled]:
         """Yield the constructs that can have effects which the syntax does not show."""
@@ -154,7 +166,7 @@ class Omissions:
     def _find_changed_constants(self) -> None:
         """Look at all functions, since omitted code may call any of them through an object."""
         effects = self.effects()
-        levels: Levels = effects.members
+        levels = self._levels = effects.members
         named = [
             pair for pair in class_values(self.instance.spec) if pair[0] not in effects.declared
         ]
@@ -176,6 +188,7 @@ class Omissions:
         for name, value in named:
             # The default of a parameter is listed under a description, and may be changed.
             level = levels.get(name, READ) if name.isidentifier() else 0
+            self._analysed.update(types.changeable_in(value))
             self._changed.update(_changeable_below(value, level))
 
 

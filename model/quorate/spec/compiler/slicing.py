@@ -345,11 +345,21 @@ class _Slicer(Statements):
 
     def constant(self, name: str, value: Any) -> Value:
         if self.omissions.may_change(name, value):
-            raise Refusal(
-                f"{name} may be changed by code that is not compiled; make it an attribute, or a "
-                "constant such as a tuple or a frozenset"
-            )
+            raise _refusal_of_changing(name)
         return super().constant(name, value)
+
+    def attribute(self, target: Value, name: str) -> Value:
+        owners = (own.value for _, own in values.options(target) if isinstance(own, values.Known))
+        if any(self.omissions.may_assign(owner, name) for owner in owners):
+            raise _refusal_of_changing(name)
+        return super().attribute(target, name)
+
+
+def _refusal_of_changing(name: str) -> Refusal:
+    return Refusal(
+        f"{name} may be changed by code that is not compiled; make it an attribute, or a "
+        "constant such as a tuple or a frozenset"
+    )
 
 
 class _ProcessSlicer(_Slicer, ProcessStatements):

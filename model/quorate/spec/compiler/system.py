@@ -156,6 +156,18 @@ class CompiledSpec:
     def paths(self) -> Mapping[str, Paths]:
         return self._compiler.paths
 
+    def step_branches(self, action: Transition) -> Iterator[Term]:
+        """Yield the condition for each branch that an `each_step` takes after this action."""
+        updates = {
+            replace(old, name=_AFTER + old.name): action.updates.get(old, _identity(old))
+            for old in self.spellings
+        }
+        for method in self.instance.with_role(Role.EACH_STEP):
+            for branch in (
+                self.paths[method.name].branches if method.name in self.properties else ()
+            ):
+                yield fo.substituted(branch, {}, updates)
+
     @property
     def init_guard(self) -> tuple[Term, Mapping[str, Layout]]:
         """What `init` requires, and the layouts of the attributes and parameters that it reads."""
