@@ -115,7 +115,7 @@ def decide_batch(
         yield from (Result(query, refused, clock.elapsed(), {}) for query in queries)
         return
     built()
-    translations = TranslationCheck(built)
+    translations = TranslationCheck(built, queries[0].disagreement)
     explicit = ExplicitBatch.of(model, queries, seconds, built, translations, certify=certify)
 
     def decide_other(query: Query) -> Result:

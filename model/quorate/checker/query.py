@@ -43,6 +43,8 @@ class Query:
     claim: Claim
     kind: QueryKind
     mutant: Mutant | None = None
+    disagreement: str = field(default="", compare=False, kw_only=True)
+    """How the compiled spec is already known to differ from CPython, if it is."""
 
     @property
     def expectation(self) -> Expectation:

@@ -22,6 +22,7 @@ from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import SHOWN_COVER, ProofFound, Query, QueryKind, queries_about
 from quorate.checker.results import IMPORTER, Result
 from quorate.checker.single_faults import divided, fault_actions, fault_in, restricted
+from quorate.checker.specs.translations import left_for_search
 from quorate.errors import InputError
 from quorate.evidence.certificates.manifest import COVER
 from quorate.system import Refuted, Unknown
@@ -371,6 +372,30 @@ class SharedAnswers:
         return Result(query, answer, 0.0, {}, situation=known.situation)
 
 
+@dataclass(frozen=True)
+class _WithoutCompiler:
+    """The queries at some places of a source, each with its spec's disagreement with CPython."""
+
+    source: JoinedQueries
+    disagreements: Mapping[int, str]
+
+    def queries(self) -> Sequence[Query]:
+        every = self.source.queries()
+        return [replace(every[n], disagreement=text) for n, text in self.disagreements.items()]
+
+
+def _searched_again(
+    source: JoinedQueries, results: list[Result], limits: Limits, progress: Progress
+) -> list[Result]:
+    """Let the explicit search replace the proofs that a disagreement withdraws."""
+    if not (left := left_for_search(results)):
+        return results
+    places = {place: left[query] for place, query in enumerate(source.queries()) if query in left}
+    again = _WithoutCompiler(source, places)
+    searched = run(again.queries(), limits, certify=False, source=again, watch=progress.waiting)
+    return [*(result for result in results if result.query not in left), *searched]
+
+
 def solve(
     selection: Selection,
     limits: Limits,
@@ -446,6 +471,7 @@ def solve_together(
                     places.append(place)
             if places:
                 decide(places)
+        answered = _searched_again(source, answered, limits, progress)
     completed = ((selection, selection.completed(answered)) for selection in selections)
     return [
         _with_accepted_faults(selection, results, limits) if selection.by_user else results

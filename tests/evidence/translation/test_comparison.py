@@ -61,7 +61,8 @@ HIDING_PLACES = {
     "a large size": behind("len(Node) > 20"),
     "a branch for a large size": source(f"if len(Node) == 9:\n    {BREAK}"),
     "a large quorum": behind("len(self.votes) >= 12", "votes: set[Node] = set()"),
-    "a long list": behind("len(self.log) == 300", "log: list[Node] = []"),
+    "a full pool": behind("len(self.open) >= 256", "open: set[Node] = set()"),
+    "a long list": behind("len(self.log) == 10_000", "log: list[Node] = []"),
     "a large set": behind("len(self.seen) >= 40", "seen: set[int] = set()"),
     "a large item": behind("5000 in self.seen and 7000 in self.seen", "seen: set[int] = set()"),
     "a large sum": behind("sum(self.log) == 777", "log: list[int] = []"),
@@ -144,10 +145,20 @@ def test_an_action_must_be_compared_unless_it_is_never_enabled():
 
 @pytest.mark.parametrize(
     "body",
-    ["self.x = self.x * self.x + 2", "self.y = sum(1 for a in range(self.x) for b in range(9999))"],
+    [
+        "self.x = self.x * self.x + 2",
+        "if self.x == 4_294_967_295:\n    self.is_broken = True\nself.y = 3**self.x",
+        "self.y = sum(1 for a in range(self.x) for b in range(9999))",
+    ],
 )
 def test_a_runaway_step_does_not_stall_the_comparison(body):
     compare(for_any_size(module_of(source(body, INTS))["Tested"]))
+
+
+def test_the_samples_print_and_log_nothing(capsys, caplog):
+    text = "import logging\n" + source("print('split')\nlogging.error('split')")
+    compare(for_any_size(module_of(text)["Tested"]))
+    assert (capsys.readouterr().out, caplog.text) == ("", "")
 
 
 def test_only_the_specs_of_quorate_itself_are_exempt(monkeypatch):

@@ -28,7 +28,7 @@ def planted(tmp_path, monkeypatch):
 
 def check(text, *options):
     Path("spec.py").write_text(text, encoding="utf-8")
-    return quorate("check", "spec.py", "--timeout", 2 if "10**7" in text else 30, *options)
+    return quorate("check", "spec.py", "--timeout", 2 if "10**7" in text else 10, *options)
 
 
 def findings(run):
@@ -47,7 +47,8 @@ def test_a_disagreement_withdraws_the_proofs_in_every_format():
         assert "This is a bug in quorate" in text
         assert "x = 10000000" in text
         assert "PROVED" not in text
-    assert run.stdout.count("PYTHON DISAGREES") == 1
+    assert run.stdout.count("This is a bug") == 1
+    assert "PYTHON DISAGREES" in run.stdout.splitlines()[-1]
     assert "no quorate certificates" in quorate("recheck", ".").stderr
 
 
@@ -63,7 +64,7 @@ def test_a_disagreement_at_one_size_withdraws_the_proofs_for_the_others():
     [
         (source("self.is_broken = bug()"), ["refuted"], 1),
         (source("q.require(bug())\nself.is_broken = True"), ["refuted"], 1),
-        (source("self.is_broken = bug() and len(Node) > 3"), ["unknown", "refuted"], 1),
+        (source("self.is_broken = bug() and len(Node) > 3"), ["proved", "refuted"], 1),
         (UNREACHABLE, ["proved", "unknown"], 3),
         (source("self.is_broken = not bug()"), ["proved", "unknown"], 3),
         # The compiler sees no error here, so there is no property no-errors to fail.

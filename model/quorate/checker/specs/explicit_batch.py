@@ -122,7 +122,10 @@ class ExplicitBatch:
     def decide(self, query: Query, symbolic: Callable[[float], Result]) -> Result:
         """Decides one query. `symbolic` answers the query within so many seconds."""
         started = time.monotonic()
-        result = self.translations.applied_to(self._decided(query, symbolic), query.model())
+        if known := self.translations.disagreement:
+            result = Result(query, Withdrawn(known, MODEL), 0.0, {})
+        else:
+            result = self.translations.applied_to(self._decided(query, symbolic), query.model())
         if isinstance(result.answer, Withdrawn):
             result = self._without_compiler(result)
         elif isinstance(result.answer, ProofFound) and result.answer.engine != ENGINE:

@@ -6,8 +6,10 @@ from dataclasses import dataclass, replace
 from quorate.checker.accept import objection_to
 from quorate.checker.claim import Claim
 from quorate.checker.model import Model
-from quorate.checker.query import NeverHappens, ProofFound
+from quorate.checker.query import NeverHappens, ProofFound, Query
 from quorate.checker.results import MODEL, Result
+from quorate.checker.specs.files import SpecScenario
+from quorate.checker.specs.model import SpecModel
 from quorate.evidence.translation.agreement import Disagreement
 from quorate.spec.instance import SpecInstance
 from quorate.system import HoldsTo, Unknown
@@ -49,6 +51,16 @@ def _withdrawn(result: Result, reason: str) -> Result:
 def spec_of(claim: Claim) -> type | None:
     instance = getattr(claim.scenario, "instance", None)
     return instance.spec if isinstance(instance, SpecInstance) else None
+
+
+def left_for_search(results: Sequence[Result]) -> dict[Query, str]:
+    """Return the queries of a fixed size that lose their proofs to a later disagreement."""
+    return {
+        old.query: new.disagreement
+        for old, new in zip(results, without_mistranslated(results), strict=True)
+        if isinstance(old.answer, ProofFound) and isinstance(new.answer, Withdrawn)
+        if isinstance(old.claim.scenario, SpecScenario) and isinstance(old.query.model(), SpecModel)
+    }
 
 
 def without_mistranslated(results: Sequence[Result]) -> Sequence[Result]:

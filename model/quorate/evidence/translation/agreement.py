@@ -7,13 +7,13 @@ compiler promises it, because fairness and the absence of deadlocks rely on it.
 
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import islice, product
 from math import prod
 from typing import Any, NamedTuple
 
-from quorate.errors import EvidenceError
+from quorate.errors import EvidenceError, Place
 from quorate.evidence.translation.expectations import (
     PATIENT,
     QUICK,
@@ -31,7 +31,7 @@ from quorate.spec.compiler import CompiledSpec, Reachable, Response, logic
 from quorate.spec.compiler.layout import Layout, Row
 from quorate.spec.compiler.slicing import Slice
 from quorate.spec.compiler.system import FAILED, RAISES
-from quorate.spec.instance import Method
+from quorate.spec.instance import Method, SpecInstance, place_of_member
 from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
 from quorate.spec.language import Role
 from quorate.spec.sampling import count
@@ -52,7 +52,8 @@ class Disagreement(EvidenceError):
     def __str__(self) -> str:
         return (
             f"PYTHON DISAGREES with the compiled spec: {self.args[0]}. This is a bug in quorate, "
-            "so no proof that relies on its compiler is accepted for this spec. Please report it"
+            "so no proof that relies on its compiler is accepted for this spec. Please report the "
+            "bug; writing this code in another way may avoid it"
         )
 
 
@@ -139,12 +140,14 @@ class Observation(NamedTuple):
     state: SpecState
     result: Any
 
-    def disagreement(self, sizes: fo.Sizes, compiled: str) -> Disagreement:
-        parts = [f"{members} {sort}" for sort, members in sizes.items()]
+    def disagreement(self, python: Samples, compiled: str) -> Disagreement:
+        parts = [f"{members} {sort}" for sort, members in python.sizes.items()]
         parts += (f"{name} = {shown(value)}" for name, value in self.state.items())
+        place = place_in(python.instance, self.method.split()[-1])
         return Disagreement(
-            f"{call(self.method, self.arguments)} {self.outcome(self.result)} in Python, but "
-            f"{compiled}. The test state, which may be unreachable, has {enumerated(parts)}"
+            f"{call(self.method, self.arguments)} {self.outcome(self.result)} in Python ({place}), "
+            f"but {compiled}. "
+            f"The test state, which may be unreachable, has {enumerated(parts)}"
         )
 
     def outcome(self, result: Any) -> str:
@@ -155,8 +158,12 @@ class Observation(NamedTuple):
                 return result.problem
             case dict():
                 changed = "; ".join(change.text for change in changes(self.state, result))
-                return f"has the effect `{changed}`" if changed else "changes nothing"
+                return f'has the effect "{changed}"' if changed else "changes nothing"
         return f"is {result}"
+
+
+def place_in(instance: SpecInstance, method: str) -> Place:
+    return replace(place_of_member(instance.spec, method), key="", column=None).relative()
 
 
 def _is_same(first: Any, second: Any) -> bool:
@@ -194,12 +201,15 @@ class Agreement:
             picked, outcome = next(outcomes, ({}, None))
             seen = Observation(method.name, picked, state, outcome)
             if isinstance(outcome, SpecError) and self.translation.has_every_error:
-                self._expect(seen, [Fact(fails)], {}, "raises no error")
+                # Any state may report the error, and the one before init is a quick guess.
+                guess = self._encoded(before)
+                known = guess if self.seems_to_hold(fails, guess) else {}
+                self._expect(seen, [Fact(fails)], known, "raises no error")
             if outcome is None or isinstance(outcome, SpecError):
                 return []
             state = outcome
         tables = self._encoded_result(seen)
-        if not self._is_suspected(fails, {}):
+        if not self._is_suspected(fails, tables):
             initial = Fact(self.translation.system.initial)
             self._expect(seen, [initial], tables, "does not give that initial state")
         return [state]
@@ -253,7 +263,7 @@ class Agreement:
         step = self._expectation(facts, tables)
         if not self._is_met(step):
             compiled = self._compiled_outcome(seen, step, after)
-            raise seen.disagreement(self.python.sizes, f"{compiled} when compiled")
+            raise seen.disagreement(self.python, f"{compiled} when compiled")
         self.met.append((seen, step))
         for method in self.python.instance.with_role(Role.EACH_STEP):
             if isinstance(claim := spec.properties.get(method.name), fo.StepInvariant):
@@ -325,7 +335,7 @@ class Agreement:
         layouts = self.translation.spec.parameter_layouts(method.name)
         if not self._fits(layouts, arguments):
             seen = Observation(method.name, arguments, state, "a valid call")
-            raise seen.disagreement(self.python.sizes, "lacks these arguments when compiled")
+            raise seen.disagreement(self.python, "lacks these arguments when compiled")
         return self.python.encoded(layouts, arguments)
 
     def _encoded_result(self, seen: Observation) -> Tables:
@@ -333,7 +343,7 @@ class Agreement:
         before, after = seen.state, seen.result
         keeps_constants = all(_is_same(before[n], after[n]) for n in self.translation.constants)
         if not (keeps_constants and self._fits(self.translation.spec.layouts, after)):
-            raise seen.disagreement(self.python.sizes, "the compiled state cannot hold that result")
+            raise seen.disagreement(self.python, "the compiled state cannot hold that result")
         return self._encoded(after)
 
     def _fits(self, layouts: Mapping[str, Layout], values: Mapping[str, Any]) -> bool:
@@ -400,7 +410,7 @@ class Agreement:
     def _expect(self, seen: Observation, facts: list[Fact], tables: Tables, otherwise: str) -> None:
         expectation = self._expectation(facts, tables)
         if not self._is_met(expectation):
-            raise seen.disagreement(self.python.sizes, f"{otherwise} when compiled")
+            raise seen.disagreement(self.python, f"{otherwise} when compiled")
         self.met.append((seen, expectation))
 
     def _compiled_outcome(self, seen: Observation, step: Expectation, after: Tables) -> str:

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from functools import cache
 from typing import Any
 
@@ -13,7 +14,7 @@ from quorate.system import State, System, expanded
 from quorate.system.evaluate import evaluator
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import SparseTable
-from quorate.system.first_order.grounding import Grounding
+from quorate.system.first_order.grounding import Grounding, TooLarge
 from quorate.system.first_order.solver import Solver
 from quorate.system.interpreter import Interpreter
 
@@ -36,11 +37,10 @@ def _check_smt(at: Agreement) -> None:
     values = [pair for pair in at.met if isinstance(pair[0].result, bool)]
     for kind in (steps, values):
         by_method = [*{seen.method: (seen, expectation) for seen, expectation in kind}.values()]
-        for seen, expectation in at.python.random.sample(
-            by_method, min(len(by_method), _SMT_SAMPLES)
-        ):
+        at.python.random.shuffle(by_method)
+        for seen, expectation in by_method[:_SMT_SAMPLES]:
             if expectation.is_met_in_smt(solver) is False:
-                raise seen.disagreement(at.python.sizes, "cannot have that result in SMT")
+                raise seen.disagreement(at.python, "cannot have that result in SMT")
 
 
 def _check_grounding(at: Agreement, grounding: Grounding) -> None:
@@ -63,8 +63,11 @@ def _check_grounding(at: Agreement, grounding: Grounding) -> None:
             is_initial = interpreter.not_initial(values) is None
             return is_initial or _may_start(system, encoded(expectation.tables))
         if not _is_step(at, seen):
+            # Only a system with errors has grounded the formulas about them.
             facts = (f for f in expectation.facts if not f.symbol and f.term.symbols <= {*symbols})
-            return all(function_of(fact.term)(values) == (fact.value,) for fact in facts)
+            with suppress(TooLarge):
+                return all(function_of(fact.term)(values) == (fact.value,) for fact in facts)
+            return True
         action = system.action[seen.method]
         if interpreter.refusal(action, values, {}) is not None:
             return False
@@ -74,12 +77,12 @@ def _check_grounding(at: Agreement, grounding: Grounding) -> None:
         return all(tables[f.symbol][f.row] == f.value for f in updates if f.symbol)
 
     for seen, expectation in reversed(at.met):
-        checked[seen.method, type(seen.result)] += 1
-        is_wanted = (
-            seen.result is not None and checked[seen.method, type(seen.result)] <= _GROUND_SAMPLES
-        )
-        if is_wanted and expectation.is_evaluated and not agrees(seen, expectation):
-            raise seen.disagreement(at.python.sizes, "has another result in the grounded system")
+        if seen.result is None or not expectation.is_evaluated:
+            continue
+        kind = seen.method, type(seen.result)
+        checked[kind] += 1
+        if checked[kind] <= _GROUND_SAMPLES and not agrees(seen, expectation):
+            raise seen.disagreement(at.python, "has another result in the grounded system")
 
 
 def _may_start(system: System, state: State) -> bool:

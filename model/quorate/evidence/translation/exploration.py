@@ -6,17 +6,18 @@ result does not depend on the machine.
 
 import gc
 import io
+import logging
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stderr, redirect_stdout, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from itertools import cycle, islice
+from itertools import chain, cycle, islice
 from random import Random
 from typing import Any
 
 from quorate.errors import EvidenceError, InputError
-from quorate.evidence.translation.agreement import Agreement, Translation
+from quorate.evidence.translation.agreement import Agreement, Translation, place_in
 from quorate.evidence.translation.backends import check_backend
 from quorate.evidence.translation.expectations import SOLVER_WORK, TooMuchWork
 from quorate.evidence.translation.samples import EndlessCall, Samples
@@ -28,12 +29,13 @@ from quorate.spec.instance import Method
 from quorate.spec.interpreter import SpecError, SpecState
 from quorate.spec.language import Role
 from quorate.spec.order.watching import separate_doubts
+from quorate.spec.types import within
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
 from quorate.system.first_order.translation import UntranslatableError
 
 _SIZES = (3, 2, 4, 1, 5, 6, 7)
-_LARGEST_WALK, _LARGEST_SIZE, _LARGEST_NUMBER = 32, 256, 10_000
+_LARGEST_WALK, _LARGEST_SIZE, _LARGEST_NUMBER = 32, 300, 10_000
 _WORK, _WORK_PER_METHOD = 12_000, 1000
 """The work that the walks at all sizes share. The paths that they miss get twice as much."""
 _PER_METHOD, _PER_PATH = 8, 3
@@ -48,10 +50,11 @@ class NotCompared(EvidenceError):
     """Raised if a method may be enabled, but no state was found in which to compare it."""
 
     def __str__(self) -> str:
+        method, place = self.args
         return (
-            f"a proof was found, but the compiled {self.args[0]} could not be compared with "
-            "Python, because no state was found in which to run it; simplify its guard, or use "
-            "smaller numbers in it"
+            f"a proof was found, but the compiled form of {method} ({place}) could not be compared "
+            "with Python, because no state was found in which that method runs; simplify its "
+            "guard, or use smaller numbers in it"
         )
 
 
@@ -66,6 +69,8 @@ def compare(translation: Translation, on_work: Callable[[], object] = lambda: No
         stack.enter_context(redirect_stdout(ignored))
         stack.enter_context(redirect_stderr(ignored))
         stack.enter_context(separate_doubts(instance, {}))
+        stack.callback(logging.disable, logging.root.manager.disable)
+        logging.disable()
         if gc.isenabled():
             # z3's models depend on the moments at which its terms are freed.
             gc.disable()
@@ -114,13 +119,12 @@ class _Exploration:
         self._wander([goal for goal in goals if goal.is_required and not goal.witnesses])
         most_work = self._work() + 2 * work
         for goal in self._random.sample(goals, len(goals)):
-            if goal.is_required or self._work() < most_work:
-                self._cover(goal)
+            self._cover(goal, self._work() + work if goal.is_required else most_work)
         self._on_work()
         check_backend(self._translation, agreements)
         self._on_work()
         for goal in (goal for goal in missed if not goal.witnesses):
-            raise NotCompared(goal.method.name)
+            raise NotCompared(goal.method.name, place_in(self._spec.instance, goal.method.name))
 
     def _work(self) -> int:
         return sum(at.work for at in self._agreements.values() if at)
@@ -270,12 +274,12 @@ class _Exploration:
                 if has_ended if goal.is_required else at.seems_to_hold(goal.formula, tables):
                     goal.witnesses.append((at, sample))
 
-    def _cover(self, goal: _Goal) -> None:
+    def _cover(self, goal: _Goal, most_work: int) -> None:
         """Find a first sample for a goal, and then more by changing parts of that sample."""
-        if not (goal.witnesses or goal.is_required):
+        if not (goal.witnesses or goal.is_required) and self._work() < most_work:
             any(self._solve(goal, s) for s in (self._uniform(3), *islice(self._sizes_for(goal), 2)))
         for _ in range(3 * goal.wanted):
-            if not 0 < len(goal.witnesses) < goal.wanted:
+            if not 0 < len(goal.witnesses) < goal.wanted or self._work() > most_work:
                 return
             self._on_work()
             at, sample = goal.witnesses[-1]
@@ -312,13 +316,25 @@ class _Exploration:
         at.work += SOLVER_WORK
         is_whole, layouts = self._translation.is_whole, self._layouts(goal.method)
         with suppress(UntranslatableError, *_ABANDONED), at.patient(goal.is_required):
-            for values in solutions(at.python, goal.formula, layouts, insists=goal.is_required):
+            found = solutions(at.python, goal.formula, layouts, insists=goal.is_required)
+            # With many members, chance is quicker than z3.
+            is_large = max(sizes.values(), default=0) > _LARGEST_WALK
+            for values in chain(
+                [{}] * 8 * is_large, found if goal.is_required or not is_large else ()
+            ):
+                # Code that a slice has left out may compute 2 ** n, which cannot be interrupted.
+                if not (is_whole or goal.is_required) and _has_huge_int(values):
+                    break
                 # z3 does not know the guards that a slice has left out.
                 for _ in range(3 if is_whole else 20):
                     self._try(at, goal.method, {**at.python.any_state(), **values})
                     if goal.witnesses:
                         return True
         return False
+
+
+def _has_huge_int(values: _Sample) -> bool:
+    return any(type(part) is int and abs(part) > _LARGEST_NUMBER for part in within(values))
 
 
 @fo.memoized

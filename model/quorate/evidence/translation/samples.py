@@ -146,7 +146,10 @@ class Samples(Sampler):
     def _some(self, type_: Type) -> list[Any]:
         if self._is_small(type_):
             every = [*types.values_of(type_, self.members)]
-            return self.random.sample(every, self.random.randint(0, len(every)))
+            is_full = self.random.random() < 0.15
+            return (
+                every if is_full else self.random.sample(every, self.random.randint(0, len(every)))
+            )
         return [self.sample(type_) for _ in range(self._length(type_))]
 
     def _varied(self, value: Any, type_: Type) -> Any:

@@ -23,6 +23,7 @@ from quorate.system.first_order.solver import Model
 from quorate.system.first_order.translation import leaves, within
 from quorate.system.first_order.windows import confined, is_unbounded, narrowed
 
+_LONGEST_LIST = 20_000
 _MOST_ITEMS, _MOST_ROWS = 300, 5000
 """Limits on the candidates for the items of a set, and on the rows that are read of one table."""
 
@@ -66,7 +67,7 @@ def _attempts(formula: fo.Term, *, insists: bool) -> Iterator[tuple[fo.Term, ran
     yield from within_windows(range(2), range(-1, 4))
     if large or insists:
         lengths = [s(*s.parameters) for s in symbols if s.result == fo.POSITIONS]
-        for longest in (8, 2 * max(large, default=32)) if lengths else (0,):
+        for longest in (8, 8 + max(large, default=56)) if lengths else (0,):
             are_short = (fo.closed(within(length, fo.Numbers(0, longest))) for length in lengths)
             yield fo.and_(formula, *are_short), None
     yield from within_windows(*(range(number + 2) for number in large if insists or number < 12))
@@ -98,13 +99,16 @@ class _ModelTable(SparseTable):
 
     def __init__(self, symbol: fo.Symbol, model: Model, keys: Iterable[int]) -> None:
         self._read = partial(model.read, symbol(*symbol.parameters))
-        self._reads = 0
+        self._reads, self._is_sparse = 0, symbol.is_sparse
         rows = product(*(values_in(domain, model.sizes, keys) for domain in symbol.arguments))
         listed = islice(rows, _MOST_ROWS if symbol.result == fo.Truth() else 0)
         super().__init__(symbol, ((row, self._read(row)) for row in listed))
 
     def __missing__(self, row: Row) -> fo.Scalar:
         self._reads += 1
-        if self._reads > _MOST_ROWS:
+        if self._reads > _LONGEST_LIST:
             raise TooMuchWork
-        return self._read(row)
+        # Reading is slow, so the rest of a long list repeats one item.
+        if not (self._is_sparse and self._reads > _MOST_ITEMS):
+            self._last = self._read(row)
+        return self._last

@@ -444,6 +444,9 @@ def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
     undecided = (result for result in results if result.mark is Mark.UNKNOWN)
     by_reason = _grouped(undecided, lambda result: result.reason)
     for reason, same in by_reason.items():
+        if reason == same[0].disagreement:
+            yield _finding(Mark.UNKNOWN, f"{reason}.", same)
+            continue
         names = enumerated([f"{result.claim.name}{_sizes([result])}" for result in same])
         finding = _finding(Mark.UNKNOWN, f"{names}: {reason}.", same)
         if any(scenario_of(r).is_for_any_size and r.answer.engine == INDUCTION for r in same):
@@ -531,13 +534,15 @@ def tally(reports: Sequence[Report]) -> str:
     """Return the first property that does not pass, or else count the properties."""
     results = [result for report in reports for result in report.results]
     every = properties(results)
+    bug = "; PYTHON DISAGREES with the compiler" if any(r.disagreement for r in results) else ""
     for mark in (Mark.FAIL, Mark.UNKNOWN):
         if worst := [sizes for sizes in every if Mark.worst(sizes) is mark]:
-            return _statement(worst[0]) + (f" (and {len(worst) - 1} more)" if worst[1:] else "")
+            more = f" (and {len(worst) - 1} more)" if worst[1:] else ""
+            return _statement(worst[0]) + more + bug
     counts = Counter(map(_passed, every))
     parts = [f"{counts[how]} {how}" for how in sorted(counts)]
     total = "1 property" if len(every) == 1 else f"{len(every)} properties"
     count = sum(len(report.marked(Mark.WARNING)) for report in reports)
     warnings = f" ({number_of(count, 'warning')})" if count else ""
     conditions = "".join({f", if {r.condition}": None for r in results if r.condition})
-    return f"{total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}"
+    return f"{total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}{bug}"

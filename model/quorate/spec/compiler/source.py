@@ -12,7 +12,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from functools import lru_cache
 from types import CodeType, FunctionType
-from typing import Any, Generic, NamedTuple
+from typing import Any, Generic, NamedTuple, SupportsInt
 
 from quorate.errors import InputError, Place
 from quorate.spec.instance import place_of
@@ -160,6 +160,9 @@ def check_class(cls: type, *, may_be_mutable: bool = False) -> None:
 
 def check_metaclass(cls: type) -> None:
     """Refuse a class whose metaclass may change what calls, loops or `isinstance` do with it."""
+    if type(cls) is type(SupportsInt):  # The metaclass of protocols has no public name.
+        reason = "a class that derives from a Protocol is not compiled; remove that base class"
+        raise NotCompiled(reason, place_of(cls, cls.__name__))
     _check_members(type(cls), _METACLASSES, allowed=_CLASS_CREATION)
 
 
