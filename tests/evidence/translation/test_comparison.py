@@ -75,6 +75,10 @@ HIDING_PLACES = {
     ),
     "a network": behind("self.receive(Data).term == 4321", bases=NETWORK),
     "an ordered network": behind("self.receive().term == 4321", bases=f"{NETWORK}, ordered=True"),
+    "a message with many ints": behind(
+        "any(m == (111_111, 2, 333_333, self.x, 5) for m in self.sent)",
+        f"{INTS}; sent: set[tuple[int, int, int, int, int]] = set()",
+    ),
     "a slice": behind(f"self.load > 0.7 and {DEEP}", f"{INTS}; load: float = 0.0"),
     "an endless loop": source(f"k = self.x\nwhile k:\n    k -= 1\n{BREAK}", INTS),
     "always": source(f"return not ({DEEP} and bug())", INTS, role="always"),

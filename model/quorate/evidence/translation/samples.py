@@ -190,6 +190,19 @@ class Samples(Sampler):
             for method in self.instance.methods
         }
 
+    def is_well_typed(self, values: Mapping[str, Any]) -> bool:
+        """Check attributes, the variables of processes, and arguments named "method.parameter"."""
+        declared = {f"{m}.{n}": t for m, own in self._parameters.items() for n, t in own.items()}
+        declared |= self._types
+        pairs = [(value, declared[name]) for name, value in values.items() if name in declared]
+        for name, layout in self.spec.layouts.items():
+            if name in values and isinstance(layout, ProcessLayout):
+                stored = values[locals_of(name)]
+                for own in [stored] if isinstance(values[name], str) else stored.values():
+                    # The rest of a sorted loop is a list in Python, but has the type of a set.
+                    pairs += ((own[n], layout.types[n]) for n in own if n not in layout.type.orders)
+        return all(types.has_type(*pair, self.members) for pair in pairs)
+
     def before_init(self, given: SpecState) -> SpecState:
         """Raises `SpecError` if the constructor of a record rejects its random fields."""
         known, names = {**given, **self.starts}, (a.name for a in self.instance.attributes)

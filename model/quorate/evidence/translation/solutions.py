@@ -3,16 +3,13 @@
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
-from itertools import islice, product
+from itertools import product
 from typing import Any
 
 from quorate.evidence.translation.expectations import (
-    PATIENT,
-    Expectation,
-    Fact,
     TooMuchWork,
     applications,
-    is_wide,
+    is_in,
     values_in,
 )
 from quorate.evidence.translation.samples import Samples
@@ -20,11 +17,11 @@ from quorate.spec.compiler.layout import Layout, Row
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import SparseTable
 from quorate.system.first_order.solver import Model
-from quorate.system.first_order.translation import leaves, within
+from quorate.system.first_order.translation import leaves, skolemized, within
 from quorate.system.first_order.windows import confined, is_unbounded, narrowed
 
 _LONGEST_LIST = 20_000
-_MOST_ITEMS, _MOST_ROWS = 300, 5000
+_MOST_ITEMS, _MOST_ROWS = 300, 2000
 """Limits on the candidates for the items of a set, and on the rows that are read of one table."""
 
 
@@ -34,16 +31,12 @@ def solutions(
     """Yield values of the layouts that a formula reads, beginning with small collections."""
     layouts, encodes = _read_by(formula, layouts), encodes_values(formula, layouts)
     symbols = [symbol for layout in layouts.values() for symbol in layout.symbols]
-    has_wide_keys = any(is_wide(domain) for symbol in symbols for domain in symbol.arguments)
     for asked, window in _attempts(fo.and_(formula, encodes), insists=insists):
         model = python.solver.check([asked], math.inf, attempts=3 if insists else 1)
         if isinstance(model, Model):
-            keys = window or (_numbers_of(model, formula) if has_wide_keys else ())
-            tables = {s: _ModelTable(s, model, keys if s in asked.symbols else ()) for s in symbols}
-            values = python.decoded(layouts, tables)
+            tables = {s: _ModelTable(s, model, _rows(s, asked, model, window)) for s in symbols}
             # A finite part of z3's model need not be well-typed.
-            typing = Expectation([Fact(encodes)], python.encoded(layouts, values), python.sizes)
-            if not has_wide_keys or typing.is_met(PATIENT, lambda: python.solver):
+            if python.is_well_typed(values := python.decoded(layouts, tables)):
                 yield values
 
 
@@ -87,22 +80,27 @@ def _read_by(formula: fo.Term, layouts: Mapping[str, Layout]) -> Mapping[str, La
     return {n: own for n, own in layouts.items() if not formula.symbols.isdisjoint(own.symbols)}
 
 
-def _numbers_of(model: Model, formula: fo.Term) -> list[int]:
-    """List the ints that may be keys in a model, beginning with those that the formula uses."""
-    atoms = (term for term in applications(formula) if term.arguments)
-    used = (model.value(key) for atom in atoms for key in atom.arguments if not key.free)
-    return [*dict.fromkeys(n for n in (*used, *model.window) if type(n) is int)]
+def _rows(symbol: fo.Symbol, formula: fo.Term, model: Model, window: range | None) -> list[Row]:
+    """List the rows of a relation that a formula names, and all others unless they are many."""
+    if symbol.result != fo.Truth() or symbol not in formula.symbols:
+        return []
+    columns = [values_in(own, model.sizes, window or model.window) for own in symbol.arguments]
+    rows = [*product(*columns)] if math.prod(map(len, columns)) <= _MOST_ROWS else []
+    atoms = (atom for atom in applications(*skolemized([formula])) if atom.data == symbol)
+    named = (tuple(map(model.value, atom.arguments)) for atom in atoms if not atom.free)
+    rows += (row for row in named if all(map(is_in, row, symbol.arguments)))
+    # The formula says nothing about the rows outside its window.
+    unbounded = [n for n, domain in enumerate(symbol.arguments) if fo.is_infinite(domain)]
+    return [row for row in rows if not window or all(row[n] in (None, *window) for n in unbounded)]
 
 
 class _ModelTable(SparseTable):
-    """Lists a relation of z3's model within some `keys`, and reads other rows on demand."""
+    """Lists some rows of a symbol in z3's model, and reads the others on demand."""
 
-    def __init__(self, symbol: fo.Symbol, model: Model, keys: Iterable[int]) -> None:
+    def __init__(self, symbol: fo.Symbol, model: Model, rows: Iterable[Row]) -> None:
         self._read = partial(model.read, symbol(*symbol.parameters))
         self._reads, self._is_sparse = 0, symbol.is_sparse
-        rows = product(*(values_in(domain, model.sizes, keys) for domain in symbol.arguments))
-        listed = islice(rows, _MOST_ROWS if symbol.result == fo.Truth() else 0)
-        super().__init__(symbol, ((row, self._read(row)) for row in listed))
+        super().__init__(symbol, ((row, self._read(row)) for row in rows))
 
     def __missing__(self, row: Row) -> fo.Scalar:
         self._reads += 1
