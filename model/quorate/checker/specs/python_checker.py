@@ -19,7 +19,7 @@ from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecError
 from quorate.spec.language import LIVENESS, OrderedSort
 from quorate.spec.network import Network
-from quorate.spec.order import order_doubt
+from quorate.spec.order import OrderError, order_doubt
 from quorate.spec.processes import LOCALS, PC
 from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
@@ -273,7 +273,7 @@ class PythonChecker:
             try:
                 trace = self.model.trace(found)
                 self.model.confirm(trace, name)
-            except (EvidenceError, InputError, SpecError) as error:
+            except (EvidenceError, OrderError, SpecError) as error:
                 reason = (
                     f"the counterexample could not be replayed ({error}); make sure that the spec "
                     "depends only on its state, and not on the iteration order of a set"
