@@ -210,13 +210,16 @@ class _Exploration:
     def _walk(self, at: Agreement, work: int) -> None:
         """Walk from an initial state, and compare arbitrary variants of the states on the way."""
         self._on_work()
-        random, state = self._random, None
+        random, state, previous = self._random, None, None
         while at.work < work:
-            at.work += 100  # Even a round whose samples are all abandoned counts.
+            at.work += 20  # Even a round whose samples are all abandoned counts.
             with suppress(*_ABANDONED):
                 if state is None or random.random() < 0.1:
                     state = self._first_state(at)
                 variant = at.python.arbitrary(state, random.choice((0, 0.5, 1, 1)))
+                # A walk that is stuck would compare the same calls again and again.
+                state = at.python.any_state() if state == previous else state
+                previous = state
                 for method in random.sample(self._methods, len(self._methods)):
                     self._try(at, method, variant)
                     state = random.choice(self._try(at, method, state) or [state])
