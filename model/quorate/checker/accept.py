@@ -140,18 +140,18 @@ _OBJECTIONS = WeakKeyDictionary[Model, EvidenceError | None]()
 def objection_to(
     model: Model, on_work: Callable[[], object] = lambda: None
 ) -> EvidenceError | None:
-    """Compare a compiled spec with CPython, and return why no proof about it counts, if so.
+    """Compare a compiled spec with CPython, and return the reason to reject its proofs, if any.
 
     The tests compare quorate's own specs, and CPython cannot run a spec without some of its guards.
     """
     if not isinstance(model, SpecModel | AnySizeSpecModel) or is_built_in(model.instance.spec):
         return None
-    if model not in _OBJECTIONS and not model.translation.spec.lacks_guards:
-        try:
+    try:
+        if model not in _OBJECTIONS and not model.translation.spec.lacks_guards:
             _OBJECTIONS[model] = _raised(compare, model.translation, on_work)
-        except Exception as error:
-            reason = f"the compiled spec could not be compared with Python: {what_and_where(error)}"
-            _OBJECTIONS[model] = EvidenceError(reason)
+    except Exception as error:
+        reason = f"the compiled spec could not be compared with Python: {what_and_where(error)}"
+        _OBJECTIONS[model] = EvidenceError(reason)
     return _OBJECTIONS.get(model)
 
 

@@ -99,6 +99,13 @@ def test_a_brief_search_backs_the_comparison_up(monkeypatch):
     assert ("PYTHON DISAGREES" in run.stdout, run.returncode) == (True, 1)
 
 
+def test_an_error_that_an_early_exit_skips_is_no_bug_of_the_compiler():
+    body = "self.is_broken = not any(1 // (1 - k) for k in self.numbers)"
+    state = "numbers: set[Annotated[int, q.Range(0, 1)]] = {0, 1}"
+    run = check(source(body, state), "--size", "Node=2")
+    assert ("stopping early" in run.stdout, "DISAGREES" in run.stdout) == (True, False)
+
+
 def test_a_crash_of_the_comparison_is_no_proof(monkeypatch):
     monkeypatch.setattr(accept, "compare", lambda *_: 1 / 0)
     assert verdicts(check(source("pass"), "--json")) == ["proved", "unknown"]

@@ -252,6 +252,11 @@ class SpecModel:
         except spec_replay.UndefinedProperty:
             raise
         except EvidenceError as error:
+            if claim.name == NO_ERRORS and self.compiled.has_suspected_errors:
+                raise EvidenceError(
+                    "a loop, all() or any() may raise an error for an item that Python skips by "
+                    "stopping early; make it safe for every item"
+                ) from None
             raise Disagreement(f"a trace that was found is invalid, because {error}") from None
 
     def _has_failed(self, trace: Trace) -> bool:

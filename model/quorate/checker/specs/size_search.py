@@ -70,11 +70,16 @@ class SizeSearch:
     def _decided(self, query: Query, method: str, prove: Callable[[], Result]) -> Result:
         model = self._model
         assert model.spec is not None
-        # If another claim needs the search, then this one gets its benefit too.
-        if not model.refusals.keys().isdisjoint(self._methods):
-            if refuted := self._refutation(query, {}):
-                return refuted
-            self._begins()
+        # The comparison with CPython cannot aim at the branches of omitted code.
+        for row in map(self._row, () if model.whole_spec else SMALL_SIZES):
+            remaining = countdown(self._seconds / 8 / len(SMALL_SIZES))
+            if found := self._searched(method, row, remaining, _BRIEFLY):
+                return self._refuted(query, row, found)
+        # If another claim needs the longer search, then this one gets its benefit too.
+        is_needed = not model.refusals.keys().isdisjoint(self._methods)
+        if is_needed and (refuted := self._refutation(query, {})):
+            return refuted
+        self._begins()
         result = prove()
         if is_open(result):
             self._begins()

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stderr, redirect_stdout, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from itertools import chain, cycle, islice
+from itertools import cycle, islice
 from random import Random
 from typing import Any
 
@@ -35,7 +35,9 @@ from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
 from quorate.system.first_order.translation import UntranslatableError
 
 _SIZES = (3, 2, 4, 1, 5, 6, 7)
+"""The first sizes are those at which a disagreement is likely, and still easy to read."""
 _LARGEST_WALK, _LARGEST_SIZE, _LARGEST_NUMBER = 32, 300, 10_000
+"""Limits on the members in a walk, the members for a guard, and the ints that a slice gets."""
 _WORK, _WORK_PER_METHOD = 12_000, 1000
 """The work that the walks at all sizes share. The paths that they miss get twice as much."""
 _PER_METHOD, _PER_PATH = 8, 3
@@ -114,12 +116,14 @@ class _Exploration:
         work = _WORK + _WORK_PER_METHOD * len(self._methods)
         for at in agreements:
             self._walk(at, work // len(agreements))
+
         goals = [goal for own in self._goals.values() for goal in own]
         missed = [goal for goal in goals if goal.is_required and not self._insist_on(goal)]
         self._wander([goal for goal in goals if goal.is_required and not goal.witnesses])
         most_work = self._work() + 2 * work
         for goal in self._random.sample(goals, len(goals)):
             self._cover(goal, self._work() + work if goal.is_required else most_work)
+
         self._on_work()
         check_backend(self._translation, agreements)
         self._on_work()
@@ -280,7 +284,9 @@ class _Exploration:
     def _cover(self, goal: _Goal, most_work: int) -> None:
         """Find a first sample for a goal, and then more by changing parts of that sample."""
         if not (goal.witnesses or goal.is_required) and self._work() < most_work:
-            any(self._solve(goal, s) for s in (self._uniform(3), *islice(self._sizes_for(goal), 2)))
+            for sizes in (self._uniform(3), *islice(self._sizes_for(goal), 2)):
+                if self._solve(goal, sizes):
+                    break
         for _ in range(3 * goal.wanted):
             if not 0 < len(goal.witnesses) < goal.wanted or self._work() > most_work:
                 return
@@ -317,23 +323,28 @@ class _Exploration:
         if (at := self._at(sizes)) is None:
             return False
         at.work += SOLVER_WORK
-        is_whole, layouts = self._translation.is_whole, self._layouts(goal.method)
         with suppress(UntranslatableError, *_ABANDONED), at.patient(goal.is_required):
-            found = solutions(at.python, goal.formula, layouts, insists=goal.is_required)
-            # With many members, chance is quicker than z3.
-            is_large = max(sizes.values(), default=0) > _LARGEST_WALK
-            for values in chain(
-                [{}] * 8 * is_large, found if goal.is_required or not is_large else ()
-            ):
-                # Code that a slice has left out may compute 2 ** n, which cannot be interrupted.
-                if not (is_whole or goal.is_required) and _has_huge_int(values):
-                    break
-                # z3 does not know the guards that a slice has left out.
-                for _ in range(3 if is_whole else 20):
-                    self._try(at, goal.method, {**at.python.any_state(), **values})
-                    if goal.witnesses:
-                        return True
+            for values in self._candidates(at, goal):
+                self._on_work()
+                self._try(at, goal.method, {**at.python.any_state(), **values})
+                if goal.witnesses:
+                    return True
         return False
+
+    def _candidates(self, at: Agreement, goal: _Goal) -> Iterator[_Sample]:
+        """Yield partial samples, each as often as it is worth completing at random."""
+        is_whole, layouts = self._translation.is_whole, self._layouts(goal.method)
+        if max(at.python.sizes.values(), default=0) > _LARGEST_WALK:
+            # With many members, chance is quicker than z3.
+            yield from ({} for _ in range(24) if goal.is_required or at.work < _WORK)
+            if not goal.is_required:
+                return
+        for values in solutions(at.python, goal.formula, layouts, insists=goal.is_required):
+            # Code that a slice has left out may compute 2 ** n, which cannot be interrupted.
+            if not (is_whole or goal.is_required) and _has_huge_int(values):
+                return
+            # z3 does not know the guards that a slice has left out.
+            yield from [values] * (3 if is_whole else 20)
 
 
 def _has_huge_int(values: _Sample) -> bool:
