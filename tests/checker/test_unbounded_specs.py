@@ -318,7 +318,11 @@ def suspecting_an_error(monkeypatch):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("suspecting_an_error")
-def test_a_fixed_size_is_not_proved_without_a_step_in_which_the_compiler_suspects_an_error():
+def test_a_fixed_size_is_not_proved_without_a_step_in_which_the_compiler_suspects_an_error(
+    monkeypatch,
+):
+    # The comparison with CPython would notice the planted bug before this safeguard is needed.
+    monkeypatch.setattr("quorate.checker.accept.compare", lambda *_: None)
     claim = claims_of(Settings().instance(AddsTrue))[0]
     [result] = decide_batch([Query(claim, QueryKind.CLAIM)], 3, certify=False)
     assert result.is_undecided
