@@ -52,7 +52,8 @@ def pairs(loaded):
                 replace(loaded, config=config), [FinalStep(counted.step)], now=False
             )
             if LONE_NODE in " ".join(counted.conditions):
-                answer = replace(answer, isolated=())
+                others = [o for o in answer.outcomes if o.running != [[*answer.isolated]]]
+                answer = replace(answer, outcomes=others)
             yield counted, answered(counted, answer.with_doubts())
 
 

@@ -58,6 +58,7 @@ _IN_SNAPSHOT = {
 }
 _NO_FAULTS = {StepKind.DRAIN, StepKind.RESUME, StepKind.MOVE, StepKind.FORCE}
 _UNTIMED = {StepKind.KILL, StepKind.FAIL, StepKind.STALL_DISK}
+_STAYS_DOWN = Wait(unknown="the outage lasts until the fault is repaired or an operator intervenes")
 _NEVER_IDLE = {
     StepKind.DRAIN,
     StepKind.RESUME,
@@ -127,7 +128,7 @@ class _Answer:
     def whole(self, texts: Sequence[str]) -> WhatIf:
         ends = self.outcomes.ends
         questions = (c.question for keys in ends.values() for c in self.outcomes.choices(keys[0]))
-        outcomes = [*map(self._outcome, ends)]
+        outcomes = [self._with_outages(self._outcome(running)) for running in ends]
         of_waits = (c for o in outcomes if o.wait for c in self._waits.conditions(o.wait))
         return WhatIf(
             self.loaded,
@@ -367,6 +368,19 @@ class _Answer:
             has_storage=_known(pool) if False in pool else True,
             votes=[*dict.fromkeys(count for seen in situations for count in seen.vote_counts())],
         )
+
+    def _with_outages(self, outcome: WhatIfOutcome) -> WhatIfOutcome:
+        """Keep the wait from promising an end to an outage that no timer ends."""
+        members, wait = {node for nodes in outcome.running for node in nodes}, outcome.wait
+        has_volumes = bool(outcome.services or outcome.has_storage)
+        is_serving = has_volumes and not members <= self.script.faulty[-1].isolated
+        data: dict[str, Any] = {"needs_operator": bool(outcome.outages) or not is_serving}
+        if wait and not is_serving:
+            wait = _STAYS_DOWN
+        elif wait and outcome.outages:
+            of_others = wait if wait.parts else _STAYS_DOWN
+            data["wait"] = {**of_others.to_json(), "except": [*filter(None, outcome.outages)]}
+        return replace(outcome, wait=wait, data={**outcome.data, **data})
 
     def _summary(self, running: Running, locations: Mapping[str, Location]) -> str:
         """Say which nodes run, and whether the roles that were moved are online."""
