@@ -18,9 +18,25 @@ from quorate.checker.family import Loaded
 from quorate.checker.layout import Layout, PlacedNode, PlacedWitness
 from quorate.checker.takeovers import FaultKind, Recovery, Takeover
 from quorate.checker.waits import Wait
-from quorate.families.windows.config import Failing, Fault, Group, ResourceKind, Risk, links_of
+from quorate.families.windows.config import (
+    Cluster,
+    Failing,
+    Fault,
+    Group,
+    ResourceKind,
+    Risk,
+    links_of,
+)
 from quorate.families.windows.config.copies import Damage, arrays_of, may_use
-from quorate.families.windows.config.needs import Needs, needs_of
+from quorate.families.windows.config.reach import (
+    Need,
+    NeedKind,
+    SitePairs,
+    disconnected_by_links,
+    disconnected_by_partition,
+    disconnected_by_split,
+    needs_after,
+)
 from quorate.families.windows.config.replicas import primary_instance
 from quorate.families.windows.config.requirements import CUT
 from quorate.families.windows.counting.survivors import Outcome, Survivors
@@ -57,6 +73,7 @@ class _Fault:
     damage: Damage = Damage()
     cut_off: frozenset[str] = frozenset()
     risk: Risk | None = None
+    lost_links: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -65,9 +82,17 @@ class _Roles:
 
     first: Group
     names: Sequence[str]
-    needs: Needs
+    owners: tuple[str, ...]
+    usual_needs: tuple[Need, ...]
     dead_ends: frozenset[str]
     """The possible owners on which a role would stay although it cannot come online."""
+
+    def needs(self, cluster: Cluster, damage: Damage, disconnected: SitePairs) -> tuple[Need, ...]:
+        role = self.first
+        loses_array = any(name in role.disks or name in role.data for name, _ in damage.arrays)
+        if damage.sites or loses_array or disconnected:
+            return needs_after(cluster, role, damage, disconnected)
+        return self.usual_needs
 
 
 class Takeovers:
@@ -108,13 +133,13 @@ class Takeovers:
             sites = (part,) if kind == "lose-site" else ()
             damage = Damage() if kind == "shutdown" else Damage(fault.takes_down, frozenset(sites))
             risk = Risk(part, sites=sites) if sites else None
-            yield _Fault(kind, fault.step, fault.title, part, damage, fault.cuts_off, risk)
+            links = (part,) if kind == "lose-link" else ()
+            yield _Fault(kind, fault.step, fault.title, part, damage, fault.cuts_off, risk, links)
         for risk in self._config.exposure.risks:
             damage = Damage.of_sites(cluster, risk.sites)
             damage = replace(damage, nodes=damage.nodes.union(risk.nodes))
-            yield _Fault(
-                "risk", risk.name, f"{written(risk.name)} fails", risk.name, damage, risk=risk
-            )
+            name, title = risk.name, f"{written(risk.name)} fails"
+            yield _Fault("risk", name, title, name, damage, risk=risk, lost_links=risk.links)
         for name, site in arrays_of(cluster):
             array = f"{name} in {site}" if site else name
             title, damage = (
@@ -173,7 +198,7 @@ class Takeovers:
                 outcome.members, lost, lost - fault.damage.nodes, fault.kind == "shutdown"
             )
             down = self._down(fault, outcome)
-            displaced = [r for r in self._roles.values() if not lost.isdisjoint(r.needs.nodes[0])]
+            displaced = [r for r in self._roles.values() if not lost.isdisjoint(r.owners)]
             waits.append(
                 self._waits.after(regroup, (r.first for r in displaced if r.first.name not in down))
             )
@@ -265,11 +290,23 @@ class Takeovers:
         cluster, first = self._cluster, roles[0]
         owners = frozenset(first.possible_owners(cluster.may_belong))
         dead_ends = owners.difference(cluster.runs_whole(first), first.passed_over(cluster.nodes))
-        return _Roles(first, [role.name for role in roles], needs_of(cluster, first), dead_ends)
+        names, needs = [role.name for role in roles], needs_after(cluster, first, Damage())
+        return _Roles(first, names, cluster.can_run(first), needs, dead_ends)
+
+    def _disconnected(self, fault: _Fault, members: frozenset[str]) -> SitePairs:
+        if fault.kind == "split":
+            return disconnected_by_split(self._cluster, fault.part)
+        if members == fault.cut_off:
+            return disconnected_by_partition(self._cluster, members)
+        return disconnected_by_links(self._cluster, self._config.exposure, fault.lost_links)
 
     def _down(self, fault: _Fault, outcome: Outcome) -> Mapping[str, _Roles]:
         """Return the roles that may stay offline, including those that wait for such a role."""
-        down = {n: r for n, r in self._roles.items() if not self._can_run(r, fault, outcome)}
+        disconnected, down = self._disconnected(fault, outcome.members), dict[str, _Roles]()
+        for name, roles in self._roles.items():
+            needs = roles.needs(self._cluster, fault.damage, disconnected)
+            if not self._can_run(roles, needs, outcome):
+                down[name] = roles
 
         def is_blocked(roles: _Roles) -> bool:
             role = roles.first
@@ -277,7 +314,7 @@ class Takeovers:
             starts = self._cluster.start_conditions(role.name)
             return bool(instance and instance.name in down) or (
                 any(len(start.groups - down.keys()) < start.count for start in starts)
-                and not outcome.members.issuperset(roles.needs.nodes[0])
+                and not outcome.members.issuperset(roles.owners)
             )
 
         while down and (
@@ -286,18 +323,13 @@ class Takeovers:
             down |= more
         return down
 
-    def _can_run(self, roles: _Roles, fault: _Fault, outcome: Outcome) -> bool:
+    def _can_run(self, roles: _Roles, needs: Iterable[Need], outcome: Outcome) -> bool:
         cluster, role, members = self._cluster, roles.first, outcome.members
-        stores = role.data | role.disks
-        if any(map(members.isdisjoint, roles.needs.nodes)) or not self._has_pool(outcome, stores):
+        if any(members.isdisjoint(need.nodes) for need in needs):
             return False
-        if any(map(outcome.sites.isdisjoint, roles.needs.copies)):
+        if not self._has_pool(outcome, role.data | role.disks):
             return False
-        for name, site in fault.damage.arrays:
-            rows = (row for row in cluster.storage if row.name == name)
-            if name in stores and not any({*row.sites} - {site} for row in rows):
-                return False
-        if members.issuperset(roles.needs.nodes[0]):
+        if members.issuperset(roles.owners):
             return True
         is_crowded = cluster.enforced_anti_affinity and self._is_crowded(roles, members)
         is_stranded = roles.dead_ends & members or cluster.keepers(role)
@@ -306,7 +338,7 @@ class Takeovers:
     def _is_crowded(self, roles: _Roles, members: frozenset[str]) -> bool:
         from quorate.families.windows.groups.claims.availability import can_all_be_taken
 
-        owners = tuple(name for name in roles.needs.nodes[0] if name in members)
+        owners = tuple(name for name in roles.owners if name in members)
         return can_all_be_taken(owners, self._cluster.rivals(roles.first))
 
     def _has_pool(self, outcome: Outcome, stores: frozenset[str]) -> bool:
@@ -319,6 +351,7 @@ class Takeovers:
     def _doubts(
         self, fault: _Fault, regroup: Regroup, down: Mapping[str, _Roles]
     ) -> Iterator[Wait]:
+        disconnected = self._disconnected(fault, regroup.members)
         for roles in self._roles.values():
             role = roles.first
             for setting in settings_about(self._config, role) if regroup.lost else ():
@@ -327,7 +360,11 @@ class Takeovers:
                 continue
             if fault.damage.arrays and may_use(self._cluster, role, fault.damage.arrays):
                 yield NO_FORMULA
-            if regroup.lost.isdisjoint(roles.needs.nodes[0]):
+            for need in roles.needs(self._cluster, fault.damage, disconnected):
+                is_disk = need.reason is NeedKind.DISK
+                if is_disk and regroup.members.intersection(roles.owners).difference(need.nodes):
+                    yield NO_FORMULA  # The owner may stay a member, but lose its disk.
+            if regroup.lost.isdisjoint(roles.owners):
                 continue
             if role.apart_by_rule and self._is_crowded(roles, regroup.members):
                 yield Wait(unknown=f"an affinity rule may keep {written(role.name)} offline")
@@ -339,7 +376,7 @@ class Takeovers:
         """Yield what the role can lose as it changes its owner, although its copies survive."""
         from quorate.families.windows.groups.claims.ownership import can_be_active_twice
 
-        cluster, role, owners = self._cluster, roles.first, roles.needs.nodes[0]
+        cluster, role, owners = self._cluster, roles.first, roles.owners
         if regroup.is_orderly:
             yield from (answer for _, answer in unflushed_losses(cluster, role))
         elif not (cluster.fencing or regroup.cut_off.isdisjoint(owners)):

@@ -1,47 +1,30 @@
 """What a group needs besides quorum, and what it lacks after a site has failed."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from dataclasses import dataclass
 from functools import lru_cache
-from itertools import combinations
 
 from quorate.families.windows.config.cluster import Cluster
+from quorate.families.windows.config.copies import Damage
 from quorate.families.windows.config.groups import Group
 from quorate.families.windows.config.quorum import Hold, Vote
-from quorate.families.windows.config.replicas import replica_nodes
+from quorate.families.windows.config.reach import needed_to_commit as needed_to_commit  # noqa: PLC0414
+from quorate.families.windows.config.reach import needs_after, storage_needs
 from quorate.families.windows.config.versions import DynamicVotes
 
 
 @dataclass(frozen=True)
 class Needs:
-    """What a group needs: a member from each set in `nodes`, a reachable site from each in
-    `copies`.
-    """
+    """A member from each set in `nodes`. `copies` has the sites of each disk and volume."""
 
     nodes: tuple[tuple[str, ...], ...]
     copies: tuple[tuple[str, ...], ...]
 
 
 def needs_of(cluster: Cluster, group: Group) -> Needs:
-    """A node that can run the group, a copy of each disk and shared volume that it uses, and for
-    each volume a node with a path to it (wsfc.md 7). An availability group also needs its
-    required secondaries."""
-    data = cluster.storage_of(group)
-    volumes = (row for row in data if row.name in cluster.volumes)
-    paths = (tuple(n for n in row.reached_by if n in cluster.may_belong) for row in volumes)
-    nodes = (cluster.can_run(group), *paths, *needed_to_commit(cluster, group))
-    return Needs(nodes, tuple(row.sites for row in data if row.sites))
-
-
-def needed_to_commit(cluster: Cluster, group: Group) -> Iterator[tuple[str, ...]]:
-    """Yield each smallest set of nodes without which too few replicas are left (rule L8)."""
-    if not group.required_secondaries:
-        return
-    nodes = replica_nodes(cluster.groups, group, cluster.node_names)
-    nodes |= {role.name: cluster.can_run(role) for role in cluster.groups_named(group.hosted_by)}
-    hosts = group.synchronous_hosts
-    for missing in combinations(hosts, max(len(hosts) - group.required_secondaries, 0)):
-        yield tuple(node for host in missing for node in nodes[host])
+    """What the group needs while all sites, links and storage work."""
+    nodes = tuple(need.nodes for need in needs_after(cluster, group, Damage()))
+    return Needs(nodes, tuple(row.sites for row in cluster.storage_of(group) if row.sites))
 
 
 def left_without(cluster: Cluster, site: str) -> tuple[str, ...]:
@@ -57,12 +40,11 @@ def data_lost_with(cluster: Cluster, site: str, group: Group) -> tuple[str, ...]
     mention is lost with no site."""
     left = left_without(cluster, site)
     owners = group.possible_owners(left)
-    lost = [
-        row.name
-        for row in cluster.storage
-        if row.name in group.disks | group.data
-        and (not owners or row.is_lost_with(site, left if row.name in cluster.volumes else owners))
-    ]
+    damage, lost = Damage.of_sites(cluster, [site]), list[str]()
+    for row in cluster.storage_of(group):
+        needs = storage_needs(cluster, [row], owners, damage)
+        if not owners or any(damage.nodes.issuperset(need.nodes) for need in needs):
+            lost.append(row.name)
     if owners and not cluster.beside_its_disks(group, owners):
         limited = (k for k in cluster.keepers(group) if k.possible_owners(owners) != owners)
         lost += (disk for keeper in limited for disk in sorted(keeper.disks & group.data))

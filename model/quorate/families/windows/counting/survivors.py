@@ -5,15 +5,14 @@ from typing import NamedTuple
 
 from quorate.families.windows.config import Cluster, Exposure, Failing, WayOfIsolated
 from quorate.families.windows.config.needs import needed_for_quorum
-from quorate.families.windows.counting.wiring import Component, Demand, Wiring
+from quorate.families.windows.counting.wiring import Component, Wiring
 from quorate.families.windows.membership.lone_faults import situations_by_votes
 
 
 class Outcome(NamedTuple):
-    """The `members` that go on, if any, and the `sites` and the witness that they reach."""
+    """The `members` that go on, if any, and whether they reach the witness."""
 
     members: frozenset[str]
-    sites: frozenset[str]
     has_witness: bool
 
 
@@ -59,11 +58,7 @@ class Survivors:
         sides = tuple(wiring.bits(Failing.NODE, side) & wiring.members for side in (nodes, others))
         for hidden in without_witness:
             paths = wiring.bits(Failing.PATH, hidden & {*witness.reached_by}) if witness else 0
-            for outcome in self._outcomes(sides, paths, paths):
-                far = others if outcome.members <= nodes else nodes
-                near_sites = {node.site for node in cluster.nodes if node.name not in far}
-                far_sites = {node.site for node in cluster.nodes} - near_sites
-                yield outcome._replace(sites=outcome.sites.difference(far_sites))
+            yield from self._outcomes(sides, paths, paths)
 
     def _outcomes(self, sides: tuple[int, ...], cuts: int, down: int) -> Iterator[Outcome]:
         """The `cuts` come first, so a side may win the witness and then lose what is `down`."""
@@ -84,9 +79,5 @@ class Survivors:
         alive, reaching = side & ~down, wiring.reaching(down)
         if self._cluster.rule.needs_witness_to_belong:
             alive &= reaching
-        has_data = self._situations[0].has_data
-        return Outcome(
-            frozenset(name for name, bit in wiring.nodes.items() if bit & alive),
-            frozenset(s for s in wiring.sites if has_data(alive, down, Demand(copies=((s,),)))),
-            bool(alive & reaching),
-        )
+        members = frozenset(name for name, bit in wiring.nodes.items() if bit & alive)
+        return Outcome(members, bool(alive & reaching))

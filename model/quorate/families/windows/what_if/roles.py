@@ -8,6 +8,15 @@ from itertools import pairwise
 from quorate.checker.data_loss import DataAnswer
 from quorate.families.windows.config import Group, Storage
 from quorate.families.windows.config.copies import Damage, loss_of, stores_of
+from quorate.families.windows.config.reach import (
+    NeedKind,
+    SitePairs,
+    disconnected_by_isolation,
+    disconnected_by_partition,
+    disconnected_by_split,
+    sites_left,
+    storage_needs,
+)
 from quorate.families.windows.config.steps import (
     ScriptStep,
     StepKind,
@@ -30,6 +39,10 @@ _AFTER_SWITCH = "quorate does not model a failover after a move to an asynchrono
 _NO_COMMITS = (
     "it cannot commit until another synchronous replica runs, or an operator lowers "
     "REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT"
+)
+_DISK_FAILOVER = (
+    "its owner can lose the links to its disk, and quorate does not model the failover to a node "
+    "that still reaches the disk"
 )
 _RULE = "an affinity rule keeps it apart from another role, and Windows may not relax the rule"
 
@@ -70,6 +83,15 @@ def _forced(steps: Sequence[ScriptStep], history: History, role: str) -> tuple[s
                 possible |= nodes
             certain = certain | nodes if nodes & certain and not nodes & others else certain - nodes
     return certain, possible
+
+
+def _why_unusable(storage: Storage, damage: Damage) -> str:
+    standby = f", and {_STANDBY}" if {*storage.standby_sites} - damage.sites else ""
+    if all((storage.name, site) in damage.arrays for site in storage.sites or [None]):
+        return f"its storage has failed{standby}"
+    if storage.sites and not sites_left(storage, damage):
+        return f"its storage is in a lost site{standby}"
+    return f"no running node reaches its storage{standby}"
 
 
 @dataclass(frozen=True)
@@ -181,7 +203,10 @@ class Roles:
         location = self.forecast(group)
         if location.online is False:
             return location
-        for why, is_certain in self._obstacles(group, location.nodes):
+        obstacles = [*self._obstacles(group, location.nodes)]
+        if location.online and {*obstacles} == {(_DISK_FAILOVER, False)}:
+            return Location(frozenset(), None, _DISK_FAILOVER, is_modelled=False)
+        for why, is_certain in obstacles:
             if is_certain:
                 return Location(location.owners, False, why)
             location = Location(location.owners, None, location.why or why)
@@ -206,13 +231,7 @@ class Roles:
         able = by_hand - stranding_nodes(cluster, group)
         if unable := owners.difference(cluster.runs_whole(group), able):
             yield Status.STRANDED.value, unable == owners
-        for row in cluster.storage_of(group):
-            cases = {
-                row.as_served_from(history.sources.get(row.name)) for history in self.histories
-            }
-            for storage in sorted(cases, key=lambda case: case.sites):
-                for why, is_certain in self._storage_obstacles(storage, owners):
-                    yield why, is_certain and len(cases) == 1
+        yield from self._storage_obstacles(group, owners)
         lost = self.script.faulty[-1].lost_arrays
         if any((name, None) in lost for name in stores):
             yield "its storage has failed", True
@@ -232,24 +251,65 @@ class Roles:
         served = self.pool(others) if others else frozenset({True})
         return served if is_whole else served | {False}
 
-    def _storage_obstacles(
-        self, storage: Storage, owners: frozenset[str]
-    ) -> Iterator[tuple[str, bool]]:
+    def _storage_obstacles(self, group: Group, owners: frozenset[str]) -> list[tuple[str, bool]]:
+        """An obstacle is certain only if every history has one, in each cluster with an owner."""
+        rows = self.script.cluster.storage_of(group)
+        cases = {
+            tuple(row.as_served_from(history.sources.get(row.name)) for row in rows)
+            for history in self.histories
+        }
+        obstacles = [
+            self._storage_obstacle(group, storage, owners & members, members)
+            for storage in cases
+            for members in self.running
+            if storage and owners & members
+        ]
+        is_certain = all(is_certain for _, is_certain in obstacles)
+        return sorted((why, is_certain) for why, _ in obstacles if why)
+
+    def _storage_obstacle(
+        self,
+        group: Group,
+        storage: Sequence[Storage],
+        owners: frozenset[str],
+        members: frozenset[str],
+    ) -> tuple[str, bool]:
+        """Say what keeps these members from the storage, if anything, and whether it is certain."""
         cluster, faulty = self.script.cluster, self.script.faulty[-1]
-        sites = {site for site in storage.sites if (storage.name, site) not in faulty.lost_arrays}
-        standby = f", and {_STANDBY}" if {*storage.standby_sites} - faulty.lost_sites else ""
-        if storage.sites and sites <= faulty.lost_sites:
-            yield f"its storage {'is in a lost site' if sites else 'has failed'}{standby}", True
-        if len(sites) < len(storage.sites):
-            yield "one copy of its storage has failed, and the other has to take over", False
-        if cut_off := [n for n in self.running if n & owners and not n & {*storage.reached_by}]:
-            yield f"no running node reaches its storage{standby}", len(cut_off) == len(self.running)
-        beside = {node.name for node in cluster.nodes if node.site in sites}
-        if beside and any(nodes & owners and not nodes & beside for nodes in faulty.networks):
-            yield "its storage is on the other side of the network partition", False
-        local = (node.site for node in cluster.nodes if node.name in owners)
-        if sites and any(all({site, far} in faulty.apart for far in sites) for site in local):
-            yield "the links to its storage are down", False
+        damage = Damage(sites=faulty.lost_sites, arrays=faulty.lost_arrays)
+        candidates = tuple(owners.union(cluster.can_run(group)))
+
+        def is_unreachable(rows: Sequence[Storage], disconnected: SitePairs) -> bool:
+            needs = storage_needs(cluster, rows, candidates, damage, disconnected)
+            return any(members.isdisjoint(need.nodes) for need in needs)
+
+        for row in storage:
+            if is_unreachable([row], frozenset()):
+                return _why_unusable(row, damage), True
+        if is_unreachable(storage, faulty.apart):
+            return "the links to its storage are down", True
+        if any((row.name, site) in damage.arrays for row in storage for site in row.sites):
+            return "one copy of its storage has failed, and the other has to take over", False
+        disconnected = self._across_partition(members) | faulty.apart
+        if is_unreachable(storage, disconnected):
+            return "its storage is on the other side of the network partition", False
+        needs = storage_needs(cluster, storage, tuple(owners), damage, disconnected)
+        return _DISK_FAILOVER if any(need.reason is NeedKind.DISK for need in needs) else "", False
+
+    def _across_partition(self, members: frozenset[str]) -> SitePairs:
+        """The isolation of another node does not cut the members off from that node's site."""
+        cluster, steps, faulty = self.script.cluster, self.script.steps, self.script.faulty[-1]
+        splits = [step.sides for step in steps if step.kind is StepKind.SPLIT]
+        if not ((splits and faulty.is_split) or members & faulty.isolated):
+            return frozenset()
+        side = {name for network in faulty.networks if network & members for name in network}
+        # Other steps may change the votes, so that the site no longer needs the witness.
+        around = disconnected_by_split if len(steps) == 1 else disconnected_by_isolation
+        for site in cluster.sites:
+            nodes = frozenset(cluster.nodes_in(site.name))
+            if (nodes,) in splits and side <= nodes:
+                return around(cluster, site.name)
+        return disconnected_by_partition(cluster, side)
 
     def with_commits(self, group: Group, location: Location) -> Location:
         """Count a primary as offline if it lacks its required secondaries (rule L8)."""

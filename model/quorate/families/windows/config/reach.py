@@ -1,0 +1,139 @@
+"""Which nodes a role needs after a fault, so that it has an owner and reaches its storage.
+
+Sites communicate only over direct links. One owner must reach a copy of each of the role's disks.
+A shared volume needs only some member that reaches a copy, because the other members can redirect
+their I/O through that member (wsfc.md 7).
+"""
+
+import enum
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass
+from itertools import combinations
+from typing import TypeAlias
+
+from quorate.families.windows.config.cluster import Cluster
+from quorate.families.windows.config.copies import Damage
+from quorate.families.windows.config.exposure import Exposure, links_of
+from quorate.families.windows.config.groups import Group
+from quorate.families.windows.config.replicas import replica_nodes
+from quorate.families.windows.config.storage import Storage
+
+SitePairs: TypeAlias = frozenset[frozenset[str | None]]
+"""Pairs of sites that cannot communicate. None stands for the nodes outside all sites."""
+
+
+class NeedKind(enum.Enum):
+    OWNER = enum.auto()
+    DISK = enum.auto()
+    VOLUME = enum.auto()
+    SECONDARY = enum.auto()
+
+
+@dataclass(frozen=True)
+class Need:
+    """The role needs one of these nodes to be a member, perhaps in order to reach `storage`."""
+
+    nodes: tuple[str, ...]
+    reason: NeedKind
+    storage: tuple[Storage, ...] = ()
+
+
+def needs_after(
+    cluster: Cluster, role: Group, damage: Damage, disconnected: SitePairs = frozenset()
+) -> tuple[Need, ...]:
+    """The role can run in a partition that meets all of these needs. The first is for an owner."""
+    owners = cluster.can_run(role)
+    failed = (name for name, site in damage.arrays if site is None)
+    unlocated = (Storage(name, cluster.node_names) for name in failed)
+    used = (row for row in unlocated if row.name in role.disks | role.data)
+    return (
+        Need(owners, NeedKind.OWNER),
+        *storage_needs(cluster, (*cluster.storage_of(role), *used), owners, damage, disconnected),
+        *(Need(nodes, NeedKind.SECONDARY) for nodes in needed_to_commit(cluster, role)),
+    )
+
+
+def storage_needs(
+    cluster: Cluster,
+    storage: Iterable[Storage],
+    owners: tuple[str, ...],
+    damage: Damage,
+    disconnected: SitePairs = frozenset(),
+) -> Iterator[Need]:
+    """Yield a need for each shared volume, and one for all the disks that some owner lacks."""
+    able_owners, disks = owners, list[Storage]()
+    for row in storage:
+        nodes = _nodes_reaching(cluster, row, damage, disconnected)
+        if row.name in cluster.volumes:
+            members = nodes.intersection(cluster.may_belong)
+            yield Need(tuple(n for n in row.reached_by if n in members), NeedKind.VOLUME, (row,))
+        elif not nodes.issuperset(owners):
+            able_owners = tuple(name for name in able_owners if name in nodes)
+            disks.append(row)
+    if disks:
+        yield Need(able_owners, NeedKind.DISK, tuple(disks))
+
+
+def _nodes_reaching(
+    cluster: Cluster, storage: Storage, damage: Damage, disconnected: SitePairs
+) -> set[str]:
+    if not storage.sites:
+        return set() if (storage.name, None) in damage.arrays else {*storage.reached_by}
+    connected = {
+        node.name
+        for site in sites_left(storage, damage)
+        for node in cluster.nodes
+        if {node.site, site} not in disconnected
+    }
+    return connected.intersection(storage.reached_by)
+
+
+def sites_left(storage: Storage, damage: Damage) -> tuple[str, ...]:
+    """The sites that still have a copy which the cluster can use without an operator."""
+    standing = (site for site in storage.sites if site not in damage.sites)
+    return tuple(site for site in standing if (storage.name, site) not in damage.arrays)
+
+
+def disconnected_by_links(
+    cluster: Cluster, exposure: Exposure, lost_links: Collection[str]
+) -> SitePairs:
+    """The pairs of sites that have lost their last direct link."""
+    links = links_of(cluster, exposure)
+    joined = {frozenset(link.sites) for link in links if link.name not in lost_links}
+    return frozenset(frozenset(link.sites) for link in links) - joined
+
+
+def disconnected_by_isolation(cluster: Cluster, site: str) -> SitePairs:
+    others = {None, *(other.name for other in cluster.sites)} - {site}
+    return frozenset(frozenset({site, other}) for other in others)
+
+
+def disconnected_by_split(cluster: Cluster, site: str) -> SitePairs:
+    """Like isolation, but in a healthy cluster whose witness may stay in reach of the site.
+
+    If the site keeps quorum without most of the nodes' votes, it has reached the witness's site.
+    """
+    pairs, votes = disconnected_by_isolation(cluster, site), cluster.votes.nodes
+    has_majority = 2 * sum(votes[name] for name in cluster.nodes_in(site)) > sum(votes.values())
+    witness, witness_site = cluster.witness, cluster.site_of_witness
+    if has_majority or not (witness and witness_site and witness.kind.reached_over_network):
+        return pairs
+    return pairs if cluster.nodes_in(witness_site) else pairs - {frozenset({site, witness_site})}
+
+
+def disconnected_by_partition(cluster: Cluster, side: Collection[str]) -> SitePairs:
+    """Pair the sites on one side of a partition with those whose nodes are all on other sides."""
+    near_sites = {node.site for node in cluster.nodes if node.name in side}
+    far_sites = {node.site for node in cluster.nodes} - near_sites
+    return frozenset(frozenset({near, far}) for near in near_sites for far in far_sites)
+
+
+def needed_to_commit(cluster: Cluster, group: Group) -> Iterator[tuple[str, ...]]:
+    """Yield each smallest set of nodes without which too few replicas are left (rule L8)."""
+    if not group.required_secondaries:
+        return
+    nodes = replica_nodes(cluster.groups, group, cluster.node_names)
+    nodes |= {role.name: cluster.can_run(role) for role in cluster.groups_named(group.hosted_by)}
+    hosts = group.synchronous_hosts
+    for missing in combinations(hosts, max(len(hosts) - group.required_secondaries, 0)):
+        yield tuple(node for host in missing for node in nodes[host])
