@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 
 import quorate as api
+from quorate.analysis.revision import Revision
+from quorate.checker.selection import Progress
 from quorate.report.text.table import fitted_columns
 from tests.cli.running import quorate
 from tests.cli.test_repositories import EXAMPLES
@@ -83,6 +85,56 @@ def test_the_table_has_the_service_the_wait_and_the_data():
     ]
 
 
+def in_sites(*sites):
+    nodes = (f'{{name = "{n}", site = "{site}"}}' for n, site in zip("ABC", sites, strict=True))
+    text = THREE.replace('["A", "B", "C"]', f"[{', '.join(nodes)}]")
+    return f"{text}sites = {sorted({*sites})}\n"
+
+
+def test_a_design_in_one_place_loses_that_place_under_any_name(files):
+    files[1].write_text(in_sites("Main", "Main", "DR"))
+    files[2].write_text(in_sites("HQ", "HQ", "HQ"))
+    rows = cells(api.compare_designs(*files).to_json())
+    assert rows["Site Main / HQ fails"] == ["DOWN"] * 3
+    assert rows["Site DR fails"] == ["n/a", "up", "n/a"]
+    assert rows["Longest wait"] == ["operator"] * 3
+    assert rows["Smallest outage"] == ["1 fault"] * 3
+    assert [text.isdigit() for text in rows["Downtime, min/year"]] == [False, True, True]
+
+
+def test_naming_the_only_site_is_no_regression(files):
+    files[1].write_text(in_sites("HQ", "HQ", "HQ"))
+    [change] = api.compare(*files[:2]).clusters
+    assert [one.text for one in change.regressions if one.kind == "cell"] == []
+
+
+def test_the_totals_include_faults_that_no_requirement_names(files):
+    role = 'objectives.data_loss = false\ngroups = [{name="G", resources=[{name="R", kind="%s"}]}]'
+    files[0].write_text(THREE + role % "disk")
+    files[1].write_text(THREE + role % "ip-address")
+    data = api.compare_designs(*files[:2]).to_json()
+    rows = cells(data)
+    assert rows["Worst data loss"] == ["no copy survives", "no loss"]
+    assert rows["Smallest outage"] == ["1 fault", "2 faults"]
+    assert rows["Downtime, min/year"] == ["not comparable: omits storage failures", "under 6"]
+    assert rows["No data loss"] == ["met only for the required faults", "met"]
+    assert "three meets its objectives, but only" in data["summary"][-1]
+
+
+@pytest.mark.parametrize(
+    ("name", "answers"),
+    [
+        ("sentinel-three-hosts", ("DOWN", "no copy survives")),
+        ("corosync-three-nodes.conf", ("DOWN", "unknown")),
+        ("etcd-kubernetes.yaml", ("unknown", "unknown")),
+        *more((name, ("DOWN", "no copy survives")) for name in ("proxmox-ceph", "hyper-v.toml")),
+    ],
+)
+def test_the_loss_of_an_undeclared_site(name, answers):
+    cell = Revision(api.load(EXAMPLES[name]), api.Limits(), Progress()).loss_of_undeclared_site()
+    assert (cell.text, cell.data.text) == answers
+
+
 def test_a_fourth_node_with_a_witness_is_better(files):
     [change] = api.compare(*files[:2]).clusters
     assert change.improvements == ["Now survived: any two crashes at once."]
@@ -128,7 +180,7 @@ def test_every_family_has_a_column():
         "corosync-split-brain.conf",
     )
     rows = cells(api.compare_designs(*map(EXAMPLES.get, names)).to_json())
-    assert rows["Site North fails"][0] == "may be DOWN"
+    assert next(rows[title] for title in rows if "North" in title) == ["may be DOWN", *["DOWN"] * 5]
     assert rows["A node is isolated"] == [
         "up",
         "may lose writes (1 of 3)",
@@ -137,7 +189,7 @@ def test_every_family_has_a_column():
         "vm:101 may be DOWN (1 of 3)",
         "SPLIT BRAIN",
     ]
-    assert [text[0] for text in rows["Smallest outage"]] == [*"121211"]
+    assert [text[0] for text in rows["Smallest outage"]] == [*"111111"]
 
 
 def test_long_names_fit_80_columns():

@@ -1,6 +1,7 @@
 """Compares alternative designs of a cluster."""
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -8,10 +9,11 @@ from quorate.analysis.check import Show, ignore
 from quorate.analysis.inputs import read_each
 from quorate.analysis.loading import AnyPath
 from quorate.analysis.revision import Revision
+from quorate.checker.layout import Layout
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress
 from quorate.errors import InputError
-from quorate.report.designs import DesignTable
+from quorate.report.designs import Design, DesignTable, site_title
 from quorate.report.files.writing import refuse_foreign, refuse_unwritable_file, write_sealed
 from quorate.report.html.pages import render_page, today
 from quorate.version import __version__
@@ -59,12 +61,38 @@ def tabulated(
             raise InputError("the page is HTML; choose a name such as decision.html", str(output))
         refuse_unwritable_file(Path(output), map(Path, paths))
         refuse_foreign(Path(output))
-    named = zip(_names(paths, revisions), revisions, strict=True)
-    table = DesignTable([replace(revision.design, name=name) for name, revision in named])
+    table = DesignTable([*_columns(_names(paths, revisions), revisions)])
     if output is not None:
         page = render_page("decision.html.j2", table=table, date=today(), version=__version__)
         write_sealed(Path(output), page)
     return table
+
+
+def _columns(names: Sequence[str], revisions: Sequence[Revision]) -> Iterator[Design]:
+    """Let the designs lose the same sites, whatever their files call them."""
+    layouts = [revision.layout for revision in revisions]
+    rows = max(([*filter(None, _sites(layout))] for layout in layouts), key=len)
+    pairings = [_site_rows(layout, rows) for layout in layouts]
+    titles = {row: site_title(filter(None, (own.get(row) for own in pairings))) for row in rows}
+    for name, revision, pairing in zip(names, revisions, pairings, strict=True):
+        site_titles = {site: titles[row] for row, site in pairing.items()}
+        loss = revision.loss_of_undeclared_site() if None in site_titles else None
+        yield replace(revision.design, name=name, site_titles=site_titles, undeclared_site=loss)
+
+
+def _sites(layout: Layout) -> list[str | None]:
+    """Return the sites that have nodes, the main site first, or [None] if none is declared."""
+    sizes = Counter(node.site for node in layout.nodes)
+    sites = (site for site in layout.sites if sizes[site])
+    return [*sorted(sites, key=lambda site: (site in layout.manual_sites, -sizes[site]))] or [None]
+
+
+def _site_rows(layout: Layout, rows: Sequence[str]) -> dict[str, str | None]:
+    """Give each row the site of the same name, and pair the other rows and sites in order."""
+    free_rows = (row for row in rows if row not in layout.sites)
+    other_sites = (site for site in _sites(layout) if site not in rows)
+    namesakes = {row: row for row in rows if row in layout.sites}
+    return {**namesakes, **dict(zip(free_rows, other_sites, strict=False))}
 
 
 def _names(paths: Sequence[AnyPath], revisions: Sequence[Revision]) -> list[str]:

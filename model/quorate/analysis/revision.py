@@ -2,24 +2,26 @@
 
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from math import inf
 from typing import Any
 
 from quorate.analysis.availability import estimated
 from quorate.checker.comparison import Comparison, by_title, changed_lines
+from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import SingleFault
-from quorate.checker.layout import Layout, Mappable
+from quorate.checker.layout import Layout, Mappable, placement_of
 from quorate.checker.objectives import Estimate, takeovers_of
 from quorate.checker.parallel.run import Limits
-from quorate.checker.results import Result
+from quorate.checker.results import Mark, Result
 from quorate.checker.selection import Progress, Selection, solve
 from quorate.checker.takeovers import Takeover
 from quorate.errors import InputError, QuorateError
+from quorate.report.design_cells import DATA_CELLS, OPERATOR, UNKNOWN, Cell
 from quorate.report.designs import Design
-from quorate.report.faults import Faults, answers_to, double_crashes, single_faults
+from quorate.report.faults import Fault, Faults, answers_to, double_crashes, single_faults
 from quorate.report.impact import Impact
 from quorate.report.reports import Checked, placed
 from quorate.report.text.availability import Availability
@@ -148,6 +150,22 @@ class Revision:
             self.takeovers,
             self.estimate,
         )
+
+    def loss_of_undeclared_site(self) -> Cell:
+        """Return the effect of losing every node together with the shared storage."""
+        placement = placement_of(self.loaded.family, self.loaded.config)
+        unpinned = {node.name for node in self.layout.nodes if not node.machine}
+        # If the files leave the machine to a scheduler, it may use zones that they do not name.
+        if any(one.machine.place and one.node in unpinned for one in placement):
+            return replace(UNKNOWN, wait=UNKNOWN, data=UNKNOWN)
+        step = f"crash {','.join(node.name for node in self.layout.nodes)}"
+        faults = Fault("site", "", "fail", step, "").alone
+        answer = answers_to(self.loaded, [faults], self.limits.processes, inf)[faults]
+        outcomes = answer.outcomes if isinstance(answer, WhatIf) else ()
+        on_nodes = [loss for outcome in outcomes for loss in outcome.losses.values()]
+        on_storage = [one.data for one in self.takeovers if one.kind == "lose-storage"]
+        data = DataAnswer.worst((on_nodes or [DataAnswer(DataLoss.UNKNOWN)]) + on_storage)
+        return Cell("DOWN", Mark.FAIL, wait=OPERATOR, data=DATA_CELLS[data.loss])
 
     def _availability(self) -> Availability:
         if len(self.layout.nodes) > MOST_ESTIMATED:

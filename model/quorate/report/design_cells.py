@@ -22,6 +22,8 @@ class Cell:
     """The share of the row's faults that do harm."""
     wait: "Cell | None" = field(default=None, compare=False)
     data: "Cell | None" = field(default=None, compare=False)
+    omissions: frozenset[str] = field(default=frozenset(), compare=False)
+    """Of a total, the `Design.omissions` that another total must share to be its rival."""
 
     def with_answers(self, takeovers: Sequence[Takeover]) -> "Cell":
         """Add the longest wait and the worst data answer of the row's faults."""
@@ -41,7 +43,8 @@ class Cell:
         if self.mark is Mark.UNKNOWN and not self.harm:
             return other == UP and self != NOT_TRIED
         is_more_common = self.mark is other.mark and self.share > other.share
-        return self != other and bool(other.harm) and (self.harm > other.harm or is_more_common)
+        is_comparable = bool(other.harm) and self.omissions == other.omissions
+        return self != other and is_comparable and (self.harm > other.harm or is_more_common)
 
 
 HARMLESS, HAZARD, SERVICES_DOWN, CLUSTER_DOWN, SPLIT_BRAIN = range(5)
@@ -50,6 +53,7 @@ UP = Cell("up", Mark.PASS, harm=(HARMLESS,))
 ABSENT, UNKNOWN = Cell("n/a"), Cell("unknown", Mark.UNKNOWN)
 NOT_TRIED = Cell("not tried", Mark.UNKNOWN)
 NO_WAIT, OPERATOR = Cell("none", harm=(0,)), Cell("operator", Mark.FAIL)
+PARTLY_MET = Cell("met only for the required faults", Mark.WARNING)
 NO_LOSS = Cell("no loss", Mark.PASS)
 DATA_CELLS = {
     DataLoss.NONE: NO_LOSS,
@@ -65,13 +69,22 @@ def wait_cell(wait: Wait) -> Cell:
     return Cell(wait.known_time, Mark.UNKNOWN if wait.unknown else Mark.NOTE, harm=(wait.most,))
 
 
+def worst_wait(cells: Sequence[Cell]) -> Cell:
+    """Return the longest of the waits, without an upper end if any of them has none."""
+    if OPERATOR in cells:
+        return OPERATOR
+    longest = max(cells, key=lambda cell: cell.harm)
+    if longest.mark is Mark.UNKNOWN or all(cell.mark is not Mark.UNKNOWN for cell in cells):
+        return longest
+    open_ended = replace(longest, text=f"{longest.text}, or longer", mark=Mark.UNKNOWN)
+    return UNKNOWN if longest == NO_WAIT else open_ended
+
+
 def longest_wait(estimate: Estimate) -> Cell:
+    """Return the longest wait after the required faults, for the index of an audit."""
     if any(takeover.outages for takeover in estimate.automatic):
         return OPERATOR
-    return with_manual_exception(wait_cell(estimate.wait), estimate)
-
-
-def with_manual_exception(cell: Cell, estimate: Estimate) -> Cell:
+    cell = wait_cell(estimate.wait)
     is_manual = any(takeover.outages for takeover in estimate.takeovers)
     return replace(cell, text=f"{cell.text}, except manual recovery") if is_manual else cell
 
@@ -88,12 +101,12 @@ class Row(NamedTuple):
 
     @property
     def importance(self) -> tuple[bool, int, bool, float]:
-        """Rank single faults by a difference in service and data, and then by one in the wait."""
+        """Rank single faults by a difference in the data, then in the service, then in the wait."""
         cells = [cell for cell in self.cells if cell != ABSENT]
         service = {(UP if cell == ABSENT else cell).mark for cell in self.cells}
         data = {cell.data.mark if cell.data else Mark.PASS for cell in self.cells} - {Mark.UNKNOWN}
         waits = [cell.wait.harm[0] for cell in cells if cell.wait and cell.wait.harm] or [0]
-        contrasts = (len(service) > 1) + (len(data) > 1)
+        contrasts = (len(service) > 1) + 2 * (len(data) > 1)
         is_single = any(cell.wait for cell in cells)
         return (
             is_single and contrasts > 0,

@@ -64,12 +64,15 @@ def _effect(cell: Cell, names: Sequence[str]) -> str:
     return f"{agreeing(names, 'takes', 'take')} over after {cell.wait.text}{hazard}{data}"
 
 
-def objectives_sentence(reports: Mapping[str, Report]) -> str:
+def objectives_sentence(reports: Mapping[str, Report], partly_met: Collection[str] = ()) -> str:
     """Say which designs meet their objectives, or else which meet their requirements."""
     has_objectives = any(report.objectives for report in reports.values())
     groups: dict[tuple[str, str], list[str]] = {}
     for name, report in sorted(reports.items(), key=lambda item: -item[1].mark.rank):
-        groups.setdefault(_standing(report, has_objectives=has_objectives), []).append(name)
+        singular, plural = _standing(report, has_objectives=has_objectives)
+        is_partial = name in partly_met and not report.exit_code
+        proviso = ", but only for the required faults" if is_partial else ""
+        groups.setdefault((singular + proviso, plural + proviso), []).append(name)
     text = "; ".join(f"{enumerated(g)} {agreeing(g, *verbs)}" for verbs, g in groups.items())
     return f"{text}." if has_objectives else f"No objectives are set, and {text}."
 

@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from math import inf
 from typing import Any
@@ -20,15 +20,17 @@ from quorate.report.design_cells import (
     CLUSTER_DOWN,
     DATA_CELLS,
     HAZARD,
+    NO_LOSS,
     NOT_TRIED,
+    OPERATOR,
+    PARTLY_MET,
     SERVICES_DOWN,
     SPLIT_BRAIN,
     UNKNOWN,
     UP,
     Cell,
     Row,
-    longest_wait,
-    with_manual_exception,
+    worst_wait,
 )
 from quorate.report.design_summary import differences, objectives_sentence
 from quorate.report.faults import Fate
@@ -39,7 +41,7 @@ from quorate.report.text.results import some
 from quorate.report.text.table import fitted_columns, flowing, labelled
 from quorate.text import abridged, capital, enumerated, escaped, number_of, written
 
-REQUIREMENTS = "Requirements"
+REQUIREMENTS, DOWNTIME = "Requirements", "Downtime, min/year"
 
 _TITLES = {
     "crash": "A node crashes",
@@ -52,6 +54,8 @@ _TITLES = {
 }
 """These faults share a row, because designs need not have the same nodes and links."""
 
+_SITES, _STORAGE, _DOMAINS = "site failures", "storage failures", "failure domains"
+
 _HAZARDS = {
     Fate.CUT_OFF: "may be unreachable",
     Fate.LOST_WRITE: "may lose writes",
@@ -62,6 +66,10 @@ _HAZARDS = {
 
 def row_title(impact: Impact) -> str:
     return _TITLES.get(impact.fault.step.split()[0], impact.fault.title)
+
+
+def site_title(names: Iterable[str]) -> str:
+    return f"Site {' / '.join(map(written, dict.fromkeys(names)))} fails"
 
 
 @dataclass(frozen=True)
@@ -78,6 +86,10 @@ class Design:
     """The nodes on which each service may run before any fault."""
     takeovers: Sequence[Takeover] = ()
     estimate: Estimate | None = None
+    site_titles: Mapping[str | None, str] = field(default_factory=dict)
+    """The row of each site in a table. None is the only site of a design that declares none."""
+    undeclared_site: Cell | None = None
+    """The effect of losing that site, if the other designs lose one too."""
 
     @property
     def placements(self) -> list[str]:
@@ -119,29 +131,50 @@ class Design:
             cells[f"{written(name)} fails"] = self._loss_of(name)
         if arrays := [one for one in self.takeovers if one.kind == "lose-storage"]:
             cells[_TITLES["lose-storage"]] = self._loss_of_storage(arrays)
-        return {
-            title: cell.with_answers(
-                [one for one in self.takeovers if _TITLES.get(one.kind, one.title) == title]
-            )
-            for title, cell in cells.items()
-        }
+        site_rows = {site_title([site]): row for site, row in self.site_titles.items() if site}
+        cells = {site_rows.get(t, t): self._with_answers(t, cell) for t, cell in cells.items()}
+        if self.undeclared_site:
+            cells[self.site_titles[None]] = self.undeclared_site
+        return cells
+
+    def _with_answers(self, title: str, cell: Cell) -> Cell:
+        takeovers = [one for one in self.takeovers if _TITLES.get(one.kind, one.title) == title]
+        # A takeover finds the services wherever they can be, and what-if only where they are now.
+        if cell == UP and any(one.outages for one in takeovers):
+            cell = self._stranded(takeovers, is_certain=False)
+        return cell.with_answers(takeovers)
 
     @cached_property
     def estimates(self) -> dict[str, Cell]:
-        """The worst answers for the required faults, and whether each objective is met."""
-        if not (self.estimate and self.estimate.takeovers):
+        """The worst wait and data answer in the column, and whether each objective is met."""
+        waits = [cell.wait for cell in self.faults.values() if cell.wait]
+        losses = [cell.data for cell in self.faults.values() if cell.data]
+        if not (self.estimate and waits):
             return {}
-        estimate, words = self.estimate, {Mark.PASS: "met", Mark.FAIL: "MISSED"}
-        cells = {"Longest wait": longest_wait(estimate)}
-        if clients := estimate.client_waits:
+        wait, data = worst_wait(waits), max(losses, key=[*DATA_CELLS.values()].index)
+        cells = {"Longest wait": wait, "Worst data loss": data}
+        if clients := [part for takeover in self.takeovers for part in takeover.wait.clients]:
             cells["Clients' extra wait"] = Cell(max(clients, key=lambda part: part.most).time)
-        cells["Worst data loss"] = DATA_CELLS[estimate.data.loss]
-        for result in estimate.results:
-            title = capital(estimate.objectives.texts[result.id].removeprefix("a "))
+        objectives, words = self.estimate.objectives, {Mark.PASS: "met", Mark.FAIL: "MISSED"}
+        is_in_time = wait.mark is Mark.NOTE and wait.harm <= (objectives.takeover or 0,)
+        for result in self.estimate.results:
+            title = capital(objectives.texts[result.id].removeprefix("a "))
             cells[title] = Cell(words.get(result.mark, "unknown"), result.mark)
-            if (result.id, result.mark) == (TAKEOVER, Mark.PASS):
-                cells[title] = with_manual_exception(cells[title], estimate)
+            is_always_met = is_in_time if result.id == TAKEOVER else data == NO_LOSS
+            if result.mark is Mark.PASS and not is_always_met:
+                cells[title] = PARTLY_MET
         return cells
+
+    @cached_property
+    def omissions(self) -> frozenset[str]:
+        """The kinds of faults that may stop this design, but that its downtime leaves out."""
+        is_omitted = {
+            _SITES: not any(node.site for node in self.layout.nodes),
+            _STORAGE: self.faults.get(_TITLES["lose-storage"], UP).mark is Mark.FAIL,
+            _DOMAINS: not self.layout.failure_domains,
+            "partial faults": "partial_faults" not in (self.availability.data or {}),
+        }
+        return frozenset(kind for kind in is_omitted if is_omitted[kind])
 
     @cached_property
     def totals(self) -> dict[str, Cell]:
@@ -149,17 +182,19 @@ class Design:
         counts = Counter(NOUNS[finding.mark] for finding in others)
         verdict = [self.report.mark.name, *(number_of(n, noun) for noun, n in counts.items())]
         harm = -self.report.mark.rank, counts[NOUNS[Mark.WARNING]]
+        outage = replace(self._outage_size(), omissions=self.omissions & {_SITES, _STORAGE})
         return {
-            "Smallest outage": self._outage_size(),
-            "Downtime, min/year": self._downtime(),
+            "Smallest outage": outage,
+            DOWNTIME: replace(self._downtime(), omissions=self.omissions),
             REQUIREMENTS: Cell(", ".join(verdict), self.report.mark, harm=harm),
         }
 
     @property
     def headline(self) -> str:
         findings = self.report.marked(Mark.FAIL, Mark.UNKNOWN, Mark.WARNING, Mark.ACCEPTED)
-        if not findings and any(impact.needs_administrator for impact in self.impacts):
-            return "It meets its requirements, which allow an outage if the main site fails."
+        site_losses = (self.faults.get(title, UP) for title in self.site_titles.values())
+        if not findings and any(cell.mark is Mark.FAIL for cell in site_losses):
+            return "It meets its requirements, which allow an outage if a site fails."
         if not findings:
             return "It meets its requirements."
         first = findings[0]
@@ -174,6 +209,8 @@ class Design:
                 yield impact.path_condition
         for takeover in self.takeovers:
             yield from takeover.conditions
+        if self.undeclared_site and self.undeclared_site.mark is Mark.FAIL:
+            yield "all nodes and their storage are in one site, because the files declare none"
 
     @property
     def doubts(self) -> Iterator[str]:
@@ -200,6 +237,9 @@ class Design:
                 is_split = Fate.SPLIT_BRAIN in impact.fates
                 harm = "cause a split brain" if is_split else f"stop {stopped}"
                 outages.append((size, f'"{impact.fault.step}" can {harm}'))
+        for title, cell in self.faults.items():
+            if cell.wait == OPERATOR:
+                outages.append((1, f'"{title}" causes an outage'))
         return min(outages, key=lambda outage: outage[0], default=None)
 
     def _worst(self, impacts: Sequence[Impact]) -> Cell:
@@ -250,11 +290,13 @@ class Design:
         return UNKNOWN if any(self.doubts) else UP
 
     def _loss_of_storage(self, arrays: Sequence[Takeover]) -> Cell:
-        worst = max(arrays, key=lambda one: ("" in one.outages, len(one.outages)))
-        if not worst.outages:
+        if not any(one.outages for one in arrays):
             return UNKNOWN if any(one.wait.unknown for one in arrays) else UP
-        services = () if "" in worst.outages else worst.outages
-        return self._outage(services, is_certain=all(one.outages for one in arrays))
+        return self._stranded(arrays, is_certain=all(one.outages for one in arrays))
+
+    def _stranded(self, takeovers: Sequence[Takeover], *, is_certain: bool) -> Cell:
+        worst = max(takeovers, key=lambda one: ("" in one.outages, len(one.outages)))
+        return self._outage(() if "" in worst.outages else worst.outages, is_certain=is_certain)
 
     def _outage_size(self) -> Cell:
         if self.smallest_outage is None:
@@ -263,7 +305,9 @@ class Design:
         faults = number_of(size, "fault")
         if size <= 1:
             return Cell(faults, Mark.FAIL, harm=(-size,))
-        return Cell(f"{faults} or fewer" if any(self.doubts) else faults, harm=(-size,))
+        single_faults = (cell for cell in self.faults.values() if cell.wait)
+        is_open = any(self.doubts) or any(cell.mark is Mark.UNKNOWN for cell in single_faults)
+        return Cell(f"{faults} or fewer" if is_open else faults, harm=(-size,))
 
     def _downtime(self) -> Cell:
         """Return the downtime of the least available service, as a range if some is unknown."""
@@ -272,6 +316,7 @@ class Design:
             return UNKNOWN
         best, worst = min(one.most for one in uptimes), min(one.least for one in uptimes)
         text = " to ".join(dict.fromkeys((minutes(best), minutes(worst))))
+        text += f", plus {_STORAGE}" if _STORAGE in self.omissions else ""
         return Cell(text, harm=(float(1 - worst), float(1 - best)))
 
 
@@ -307,11 +352,22 @@ class DesignTable:
         faults = self._fault_rows
         sections = {
             "Differences": [row for row in (*parts, *faults) if row.differs],
-            "Overall": _rows([design.estimates | design.totals for design in self.designs]),
+            "Overall": [
+                *_rows([design.estimates for design in self.designs]),
+                *_rows([self._totals(design) for design in self.designs]),
+            ],
             "Unknown": [row for row in faults if not row.differs and UNKNOWN in row.cells],
             "No difference": [row for row in faults if not (row.differs or UNKNOWN in row.cells)],
         }
         return {heading: rows for heading, rows in sections.items() if rows}
+
+    def _totals(self, design: Design) -> Mapping[str, Cell]:
+        """Withhold a downtime that leaves out faults which another design's downtime covers."""
+        omitted = design.omissions - frozenset.intersection(*(d.omissions for d in self.designs))
+        if not omitted or design.totals[DOWNTIME] == UNKNOWN:
+            return design.totals
+        text = f"not comparable: omits {enumerated(sorted(omitted))}"
+        return design.totals | {DOWNTIME: Cell(text, Mark.UNKNOWN)}
 
     @property
     def summary(self) -> list[str]:
@@ -319,7 +375,9 @@ class DesignTable:
         names = [design.name for design in self.designs]
         domains = {f"{written(n)} fails" for d in self.designs for n in d.layout.failure_domains}
         reports = {design.name: design.report for design in self.designs}
-        return [*differences(names, self._fault_rows, domains), objectives_sentence(reports)]
+        partly = [d.name for d in self.designs if PARTLY_MET in d.estimates.values()]
+        standings = objectives_sentence(reports, partly)
+        return [*differences(names, self._fault_rows, domains), standings]
 
     @property
     def outages(self) -> list[str]:
@@ -338,9 +396,8 @@ class DesignTable:
         return (
             f'{count}"Up" includes a failover, and running on one side of a split. The downtime is '
             "an estimate for the least available service, without failover time, "
-            "software faults or isolated nodes. The longest wait and the worst data loss cover "
-            "the required faults, and no overall figure includes a failure of shared storage. "
-            f"{ESTIMATE}"
+            "software faults, storage failures or isolated nodes. The longest wait and the worst "
+            f"data loss cover every single fault in the table, required or not. {ESTIMATE}"
         )
 
     @property
@@ -350,11 +407,8 @@ class DesignTable:
     @property
     def doubts(self) -> list[str]:
         doubts = self._merged((*design.doubts, *design.open_answers) for design in self.designs)
-        without_sites = [design.name for design in self.designs if not design.layout.sites]
-        if 0 < len(without_sites) < len(self.designs):
-            doubts.append(
-                f"no site is declared for {enumerated(without_sites)}, so its loss is not counted"
-            )
+        if spread := [design.name for design in self.designs if design.undeclared_site == UNKNOWN]:
+            doubts.append(f"the files do not show each node's site for {enumerated(spread)}")
         if manual := [design.name for design in self.designs if design.layout.manual_sites]:
             doubts.append(
                 f"the time that a manual failover saves is not estimated for {enumerated(manual)}"
