@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import count
+from statistics import mode
 from typing import Any, TypeAlias
 
 from quorate.families.windows.advice import guidance
@@ -35,6 +36,7 @@ from quorate.families.windows.config.recovery_sites import (
     manual_sites,
     needless_voters,
 )
+from quorate.families.windows.config.replicas import hosts_replica
 from quorate.families.windows.readers import Imported
 from quorate.families.windows.readers.hosted_witness import is_on_what_runs
 from quorate.text import enumerated
@@ -238,20 +240,29 @@ def _most_nodes(cluster: Cluster) -> int:
 
 
 def _with_node_in(cluster: Cluster, site: str | None) -> Cluster:
-    """The new node has the subnets and the paths of the last one of its site."""
-    peer = [node for node in cluster.nodes if node.site == site][-1]
+    """The new node is in its site's usual subnets, and has every path that a node there has."""
+    neighbours = [node for node in cluster.nodes if node.site == site]
+    subnets = mode(sorted(node.subnets for node in neighbours))
+    peers = {node.name for node in neighbours if node.subnets == subnets}
     name = _next_name(cluster.node_names)
+    # Instances that host replicas must not share a node, so only the smallest gets this one.
+    instances = {
+        group.name: group.possible_owners(cluster.node_names)
+        for group in cluster.groups
+        if hosts_replica(cluster.groups, group)
+    }
+    nearby = (instance for instance, owners in instances.items() if peers & {*owners})
+    kept_away = sorted(nearby, key=lambda instance: len(instances[instance]))[1:]
 
     def joined(nodes: tuple[str, ...]) -> tuple[str, ...]:
-        return (*nodes, name) if peer.name in nodes else nodes
+        return nodes if peers.isdisjoint(nodes) else (*nodes, name)
 
     def group_with_it(group: Group) -> Group:
         """The group after the node joins. The node does not automatically become a replica, and
         thus an owner, of an availability group."""
-        replicas = group.automatic_failover_set
         resources = (
             replace(r, possible_owners=r.possible_owners or cluster.node_names)
-            if replicas
+            if group.automatic_failover_set or group.name in kept_away
             else replace(r, possible_owners=r.possible_owners and joined(r.possible_owners))
             for r in group.resources
         )
@@ -260,7 +271,7 @@ def _with_node_in(cluster: Cluster, site: str | None) -> Cluster:
     witness = cluster.witness
     return replace(
         cluster,
-        nodes=(*cluster.nodes, Node(name, site=site, subnets=peer.subnets)),
+        nodes=(*cluster.nodes, Node(name, site=site, subnets=subnets)),
         witness=witness and replace(witness, reached_by=joined(witness.reached_by)),
         storage=tuple(
             replace(row, reached_by=joined(row.reached_by), standby_nodes=joined(row.standby_nodes))
