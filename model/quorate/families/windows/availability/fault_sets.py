@@ -83,6 +83,7 @@ def alike(situations: Situations, demand: Demand) -> Sequence[tuple[Component, .
     wiring = situations.wiring
     taken = {shared: wiring.taken([shared]) for shared in wiring.shared}
     known = kinds_of_nodes(situations, demand, ())
+    sets = (*wiring.places, *demand.node_sets)
     classes = defaultdict[object, list[Component]](list)
     for component, down in taken.items():
         names = [name for name, bit in wiring.nodes.items() if bit & down]
@@ -93,7 +94,7 @@ def alike(situations: Situations, demand: Demand) -> Sequence[tuple[Component, .
         if component == wiring.host or not names or not alone or not apart:
             classes[component].append(component)
             continue
-        places = ([bool(wiring.nodes[name] & place) for place in wiring.places] for name in names)
+        places = ([bool(wiring.nodes[name] & place) for place in sets] for name in names)
         kinds = Counter((*place, known[name]) for place, name in zip(places, names, strict=True))
         whole = frozenset((other, common == down) for other, common in around.items() if common)
         classes[frozenset(kinds.items()), whole].append(component)
@@ -116,7 +117,7 @@ def kinds_of_nodes(
     for without in (None, *failed):
         left = [component for component in failed if component != without]
         down = wiring.taken(left)
-        sets |= {down, wiring.reaching(down)}
+        sets |= {down, wiring.reaching(down), *wiring.needed(demand, down)}
         sets |= {side for sides in wiring.sides(wiring.cut(left)) for side in sides}
     first, last = situations.first.votes, situations.last.votes
     lower = situations.lower_priority
@@ -182,7 +183,7 @@ class Losing:
                     if pool := self.situations.pool_among(side & ~self.down):
                         yield from self._of_side(side, pool)
                     yield from self._of_site_pools(side)
-                for nodes in self.demand.one_of:
+                for nodes in self.situations.wiring.needed(self.demand, self.down):
                     names = self._names(nodes & side)
                     if self._stays not in names:
                         yield (Missing(Failing.NODE, len(names), names),)

@@ -257,17 +257,17 @@ class Decided:
         alive = side & ~down
         spreads = self._among(alive, spreads)
         reaching = alive & self._wiring.reaching(down) if spreads.ask_the_witness else 0
-        if not self._situations.has_data(side, down, demand):
+        sets = tuple(sorted({nodes & alive for nodes in self._wiring.needed(demand, down)}))
+        if not all(sets):
             return Fraction(0)
-        return self._probability(alive, reaching, demand, spreads, spreads.threshold.needed)
+        return self._probability(alive, reaching, sets, spreads, spreads.threshold.needed)
 
     def _probability(
-        self, alive: int, reaching: int, demand: Demand, spreads: Spreads, votes: int
+        self, alive: int, reaching: int, sets: tuple[int, ...], spreads: Spreads, votes: int
     ) -> Fraction:
         """The probability that the nodes have this many votes, and that of each demanded set one is
         up. Counts by inclusion and exclusion: the cases in which all nodes of one set are down, of
         two, and so on."""
-        sets = tuple(nodes & alive for nodes in demand.one_of)
         key = (alive, reaching, sets, votes, spreads)
         if key not in self._known:
             probability = Fraction(0)
@@ -364,7 +364,7 @@ def may_be_worst(wiring: Wiring, demand: Demand) -> Iterator[str | None]:
 
 def _voter(wiring: Wiring, demand: Demand, name: str) -> _Voter:
     bit = wiring.nodes[name]
-    place = tuple(bool(bit & nodes) for nodes in (*wiring.places, *demand.one_of))
+    place = tuple(bool(bit & nodes) for nodes in (*wiring.places, *demand.node_sets))
     fails_with = frozenset(
         component for component in wiring.shared if wiring.taken([component]) & bit
     )

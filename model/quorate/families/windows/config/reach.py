@@ -53,6 +53,25 @@ def needs_after(
     )
 
 
+def needs_in_any_partition(cluster: Cluster, role: Group) -> Iterator[Need]:
+    """Yield what else a side needs if the network may be partitioned anywhere."""
+    rows = [row for row in cluster.storage_of(role) if row.sites]
+
+    def is_cut_off(site: str, row: Storage) -> bool:
+        disconnected = disconnected_by_split(cluster, site)
+        return all({site, copy} in disconnected for copy in row.sites)
+
+    for row in rows:
+        if all(map(cluster.nodes_in, row.sites)):
+            sets = [tuple(node.name for node in cluster.nodes if node.site in row.sites)]
+        else:
+            # Only a site that is split off by itself loses the copy in a site without nodes.
+            sites = (site.name for site in cluster.sites if is_cut_off(site.name, row))
+            sets = [tuple(n.name for n in cluster.nodes if n.site != site) for site in sites]
+        reason = NeedKind.VOLUME if row.name in cluster.volumes else NeedKind.DISK
+        yield from (Need(nodes, reason, (row,)) for nodes in sets if nodes)
+
+
 def storage_needs(
     cluster: Cluster,
     storage: Iterable[Storage],
@@ -92,6 +111,13 @@ def sites_left(storage: Storage, damage: Damage) -> tuple[str, ...]:
     """The sites that still have a copy which the cluster can use without an operator."""
     standing = (site for site in storage.sites if site not in damage.sites)
     return tuple(site for site in standing if (storage.name, site) not in damage.arrays)
+
+
+def remote_storage_site(cluster: Cluster) -> str | None:
+    """The site that has storage but no nodes. Only the witness's site can be without nodes."""
+    site = cluster.site_of_witness
+    has_storage = any(site in row.sites for row in cluster.storage)
+    return site if site and has_storage and not cluster.nodes_in(site) else None
 
 
 def disconnected_by_links(

@@ -210,8 +210,7 @@ class Situations:
     def _has(self, side: int, down: int, shared: int, demand: Demand) -> bool:
         alive = side & ~down
         has_pool = self._has_pool(side, down, shared)
-        has_data = self.has_data(side, down, demand)
-        return has_pool and has_data and all(alive & needed for needed in demand.one_of)
+        return has_pool and all(alive & nodes for nodes in self.wiring.needed(demand, down))
 
     def able(self, sides: Collection[int], down: int) -> tuple[list[int], Threshold]:
         """The sides that may continue if all of this is lost at once, and what they needed for
@@ -233,16 +232,3 @@ class Situations:
 
     def votes(self, nodes: int, threshold: Threshold) -> int:
         return sum(threshold.votes[name] for name, bit in self.wiring.nodes.items() if bit & nodes)
-
-    def has_data(self, side: int, down: int, demand: Demand) -> bool:
-        """Whether the side reaches a copy of all data in the demand."""
-        return all(self._reaches_one(side, down, sites) for sites in demand.copies)
-
-    def _reaches_one(self, side: int, down: int, sites: Collection[str]) -> bool:
-        wiring = self.wiring
-        from_here = [place for place, nodes in enumerate(wiring.places) if nodes & side]
-        return any(
-            not down & wiring.bits(Failing.SITE, [site])
-            and any(wiring.joined(place, wiring.sites.index(site), down) for place in from_here)
-            for site in sites
-        )

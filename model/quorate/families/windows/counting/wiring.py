@@ -6,12 +6,18 @@ is the union.
 """
 
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
 
 from quorate.families.windows.config import Cluster, Exposure, Failing, Group, SiteLink, links_of
-from quorate.families.windows.config.needs import needs_of
+from quorate.families.windows.config.copies import Damage
+from quorate.families.windows.config.reach import (
+    Need,
+    disconnected_by_links,
+    needs_after,
+    remote_storage_site,
+)
 
 
 @dataclass(frozen=True)
@@ -29,6 +35,7 @@ class Wiring:
         self.cluster = cluster
         self.exposure = exposure
         self.sites = tuple(site.name for site in cluster.sites)
+        self._needed: dict[tuple[Demand, int], tuple[int, ...]] = {}
         self.links = tuple(filter(self._matters, links_of(cluster, exposure)))
         self.nodes = {name: 1 << place for place, name in enumerate(cluster.node_names)}
         names = [(Failing.SITE, name) for name in self.sites]
@@ -44,10 +51,10 @@ class Wiring:
         return self.cluster.witness.reached_by if self.cluster.witness is not None else ()
 
     def _matters(self, link: SiteLink) -> bool:
-        """The link joins nodes, or nodes and a witness that they reach over the network."""
+        """The link joins nodes to other nodes, to storage or to a witness on the network."""
         witness = self.cluster.witness
         over_network = witness is not None and witness.kind.reached_over_network
-        over = self.cluster.site_of_witness if over_network else None
+        over = self.cluster.site_of_witness if over_network else remote_storage_site(self.cluster)
         held = [bool(self.cluster.nodes_in(site)) for site in link.sites]
         return any(held) and all(
             has or site == over for has, site in zip(held, link.sites, strict=True)
@@ -178,6 +185,20 @@ class Wiring:
                     reaching &= ~nodes
         return reaching
 
+    def needed(self, demand: "Demand", down: int) -> tuple[int, ...]:
+        """The sets from each of which the running side needs a node while so much is `down`."""
+        down &= self._between
+        if not (down and demand.storage and demand.role):
+            return demand.one_of
+        if (demand, down) not in self._needed:
+            failed = [key for key, bit in self._bits.items() if bit & down]
+            damage = Damage(sites=frozenset(name for of, name in failed if of is Failing.SITE))
+            links = [name for of, name in failed if of is Failing.LINK]
+            disconnected = disconnected_by_links(self.cluster, self.exposure, links)
+            needs = needs_after(self.cluster, demand.role, damage, disconnected)
+            self._needed[demand, down] = _smallest_sets(needs, self)
+        return self._needed[demand, down]
+
     def sides(self, down: int) -> tuple[tuple[int, ...], ...]:
         """The ways in which the nodes can split, each as the sets that stay together. All sites of
         a set reach each other. The largest set of nodes that are not `down` stays together (rule
@@ -266,11 +287,20 @@ class Wiring:
 
 @dataclass(frozen=True)
 class Demand:
-    """The running side needs a node from each set in `one_of`, and has to reach a site from each
-    set in `copies`."""
+    """While all sites and links work, the running side needs a node from each set in `one_of`.
+
+    Otherwise, `Wiring.needed` asks about the `role`. It stands for all roles with equal `storage`:
+    the sites of each disk or volume, the nodes that may access it, and whether it is shared.
+    """
 
     one_of: tuple[int, ...] = ()
-    copies: tuple[tuple[str, ...], ...] = ()
+    storage: frozenset[tuple[tuple[str, ...], int, bool]] = frozenset()
+    role: Group | None = field(default=None, compare=False)
+
+    @property
+    def node_sets(self) -> tuple[int, ...]:
+        """No fault makes the demand distinguish nodes of one site that are in the same sets."""
+        return (*self.one_of, *sorted(nodes for _, nodes, _ in self.storage))
 
 
 NOTHING = Demand()
@@ -278,12 +308,22 @@ NOTHING = Demand()
 
 
 def demand_of(group: Group, wiring: Wiring) -> Demand:
-    """The needs of the group as bits, without those that follow from others."""
-    needs = needs_of(wiring.cluster, group)
-    sets = {wiring.bits(Failing.NODE, nodes) for nodes in needs.nodes}
+    cluster, storage = wiring.cluster, set[tuple[tuple[str, ...], int, bool]]()
+    for row in cluster.storage_of(group):
+        if row.sites:
+            is_shared = row.name in cluster.volumes
+            users = row.reached_by if is_shared else cluster.can_run(group)
+            storage.add((row.sites, wiring.bits(Failing.NODE, users), is_shared))
+    one_of = _smallest_sets(needs_after(cluster, group, Damage()), wiring)
+    return Demand(one_of, frozenset(storage), group)
+
+
+def _smallest_sets(needs: Iterable[Need], wiring: Wiring) -> tuple[int, ...]:
+    """The needs as bits, without those that follow from others."""
+    sets = {wiring.bits(Failing.NODE, need.nodes) for need in needs}
     least = [
         needed
         for needed in sets
         if not any(other != needed and other & ~needed == 0 for other in sets)
     ]
-    return Demand(tuple(sorted(least)), tuple(sorted({*needs.copies})))
+    return tuple(sorted(least))
