@@ -5,6 +5,7 @@ from functools import cached_property
 from itertools import accumulate, chain, product
 from typing import TypeAlias, assert_never
 
+from quorate.families.windows.config.reach import remote_storage_site
 from quorate.families.windows.membership.incidents import (
     Incident,
     NetworkInTwo,
@@ -49,6 +50,8 @@ class IncidentSteps:
                 yield [(action_name(ActionLabel.WITNESS_FAILURE), {})]
             case SiteLost(site):
                 yield [(action_name(ActionLabel.SITE_FAILURE, site), {})]
+            case SitesApart() if self._leads_to_storage(incident):
+                yield from self._apart([incident], state) or [[]]
             case SitesApart():
                 yield from self._apart([incident], state)
             case SiteCutOff(site):
@@ -81,9 +84,14 @@ class IncidentSteps:
         ) or gone & self.nodes.witness_host(state)
         if witness is not None and risk.witness and bool(state[witness.up.name]) and not with_them:
             lost.append((action_name(ActionLabel.WITNESS_FAILURE), {}))
+        affects_storage = any(map(self._leads_to_storage, risk.apart))
         for actions in self._apart(risk.apart, state, self.nodes.bits(risk.paths)) or [[]]:
-            if actions or lost or risk.is_harmless:
+            if actions or lost or affects_storage or risk.is_harmless:
                 yield [*actions, *lost]
+
+    def _leads_to_storage(self, pair: SitesApart) -> bool:
+        """Whether the connection matters to roles, even if the model has no action for its loss."""
+        return remote_storage_site(self.cluster) in (pair.site, pair.other)
 
     def _works_in(self, site: str, state: State) -> bool:
         """Whether the witness is in the site and works."""

@@ -11,7 +11,8 @@ from dataclasses import dataclass
 from itertools import combinations
 from typing import TypeAlias, assert_never
 
-from quorate.families.windows.config import Cluster, Exposure, Risk, links_of
+from quorate.families.windows.config import Cluster, Exposure, Risk
+from quorate.families.windows.config.reach import disconnected_by_links, remote_storage_site
 from quorate.text import enumerated, written
 
 
@@ -171,10 +172,9 @@ def incidents(cluster: Cluster, exposure: Exposure) -> Iterator[Incident]:
 
 def shared_risk(cluster: Cluster, exposure: Exposure, risk: Risk) -> SharedRisk:
     """The incident for `risk`. Two sites lose each other when the last link between them fails."""
-    left = [link for link in links_of(cluster, exposure) if link.name not in risk.links]
-    joined = {frozenset(link.sites) for link in left}
+    cut = disconnected_by_links(cluster, exposure, risk.links)
     lost = [link.sites for link in exposure.links if link.name in risk.links]
-    apart = dict.fromkeys(SitesApart(*sites) for sites in lost if frozenset(sites) not in joined)
+    apart = dict.fromkeys(SitesApart(*sites) for sites in lost if frozenset(sites) in cut)
     return SharedRisk(
         risk.name, risk.nodes, risk.sites, tuple(apart), risk.paths, witness=risk.witness
     )
@@ -187,16 +187,17 @@ def _kinds(cluster: Cluster, exposure: Exposure) -> Iterator[tuple[str, ...]]:
 
 
 def _of_the_network(cluster: Cluster, *, several: bool) -> Iterator[Incident]:
-    """Failures between sites. These are the sites with nodes, and that of a witness on the
-    network."""
+    """Failures between the sites that have nodes, storage or a witness on the network."""
     inhabited = [site.name for site in cluster.sites if cluster.nodes_in(site.name)]
+    remote = remote_storage_site(cluster)
     if len(inhabited) < 2:
+        yield from (SitesApart(site, remote) for site in inhabited if remote)
         if several:
             yield NetworkInTwo()
         return
     witness, places = cluster.witness, list(inhabited)
     site = cluster.site_of_witness
-    if witness is not None and witness.kind.reached_over_network and site is not None:
+    if witness is not None and (witness.kind.reached_over_network or remote) and site is not None:
         places += [site] if site not in inhabited else []
     yield from (SitesApart(site, other) for site, other in combinations(places, 2))
     if len(places) > 2 or any(node.site is None for node in cluster.nodes):

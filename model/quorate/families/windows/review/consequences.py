@@ -2,13 +2,14 @@
 and which groups have no node left."""
 
 import enum
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cache, cached_property
 
 from quorate.families.windows.config import Cluster, Group
-from quorate.families.windows.config.needs import Needs, needs_of
+from quorate.families.windows.config.copies import Damage
+from quorate.families.windows.config.reach import SitePairs, disconnected_by_isolation, needs_after
 from quorate.families.windows.groups.forecast import Status, UsualForecast
 from quorate.families.windows.membership.fault_simulator import FaultSimulator
 from quorate.families.windows.membership.incidents import (
@@ -49,26 +50,24 @@ def offline_groups(simulator: FaultSimulator, happened: Iterable[Sequence[Incide
     alike, any of them may be the lost ones."""
     cluster = simulator.cluster
     kinds = alike(cluster, simulator.exposure)
-    # If no data stands in a site, it does not matter which sites are reached.
-    somewhere = any(row.sites for row in cluster.storage)
+    is_located = any(row.sites for row in cluster.storage)
+    cases = defaultdict[tuple[Damage, SitePairs], set[Lost]](set)
+    for incidents in happened:
+        cases[_site_faults(cluster, incidents if is_located else ())] |= simulator.lost(*incidents)
 
-    def reached(incidents: Sequence[Incident], lost: Lost) -> frozenset[str]:
-        if not somewhere:
-            return frozenset()
-        return _reached(cluster, incidents, _running_sites(cluster, kinds, lost))
+    @cache
+    def lacking(
+        needed: tuple[tuple[str, ...], ...], faults: tuple[Damage, SitePairs]
+    ) -> set[_Lack]:
+        return {_lacking(needed, lost, kinds) for lost in cases[faults]}
 
-    cases = {
-        _Left(lost, reached(incidents, lost))
-        for incidents in happened
-        for lost in simulator.lost(*incidents)
-    }
-    known: dict[Needs, frozenset[_Lack]] = {}
     by_lacks: dict[frozenset[_Lack], list[str]] = {}
     for group in cluster.groups:
-        needs = needs_of(cluster, group)
-        if needs not in known:
-            known[needs] = frozenset(_lacking(needs, left, kinds) for left in cases)
-        by_lacks.setdefault(known[needs], []).append(group.name)
+        lacks = frozenset[_Lack]()
+        for faults in cases:
+            needed = tuple(need.nodes for need in needs_after(cluster, group, *faults))
+            lacks |= lacking(needed, faults)
+        by_lacks.setdefault(lacks, []).append(group.name)
     certain = by_lacks.pop(frozenset({_Lack.CERTAIN}), [])
     perhaps = {name for lacks, names in by_lacks.items() if lacks - {_Lack.NONE} for name in names}
     return Offline(tuple(certain), tuple(n for n in cluster.group_names if n in perhaps))
@@ -82,42 +81,20 @@ class _Lack(enum.Enum):
     CERTAIN = "something"
 
 
-@dataclass(frozen=True)
-class _Left:
-    """What is left of a cluster that `lost` so many nodes of each kind: its nodes reach the data in
-    these `sites`."""
-
-    lost: Lost
-    sites: frozenset[str]
-
-
-def _lacking(needs: Needs, left: _Left, kinds: Mapping[str, int]) -> _Lack:
-    if any(left.sites.isdisjoint(copies) for copies in needs.copies):
-        return _Lack.CERTAIN
+def _lacking(needs: Iterable[tuple[str, ...]], lost: Lost, kinds: Mapping[str, int]) -> _Lack:
     many, lack = Counter(kinds.values()), _Lack.NONE
-    for names in needs.nodes:
+    for names in needs:
         needed = Counter(kinds[name] for name in names)
-        if all(left.lost[kind] == many[kind] for kind in needed):
+        if all(lost[kind] == many[kind] for kind in needed):
             return _Lack.CERTAIN
-        if all(left.lost[kind] >= count for kind, count in needed.items()):
+        if all(lost[kind] >= count for kind, count in needed.items()):
             lack = _Lack.PERHAPS
     return lack
 
 
-def _running_sites(cluster: Cluster, kinds: Mapping[str, int], lost: Lost) -> frozenset[str | None]:
-    """The sites in which nodes are left; None for nodes of which nobody says where they are."""
-    many = Counter(kinds.values())
-    return frozenset(
-        node.site for node in cluster.nodes if lost[kinds[node.name]] < many[kinds[node.name]]
-    )
-
-
-def _reached(
-    cluster: Cluster, incidents: Sequence[Incident], running: Collection[str | None]
-) -> frozenset[str]:
-    """The sites whose data the running nodes reach, perhaps by way of a third site."""
-    failed, apart = set[str](), set[frozenset[str]]()
-    sites = {site.name for site in cluster.sites}
+def _site_faults(cluster: Cluster, incidents: Sequence[Incident]) -> tuple[Damage, SitePairs]:
+    """The sites that the incidents take down, and those that they disconnect."""
+    failed, apart = set[str](), set[frozenset[str | None]]()
     for incident in incidents:
         match incident:
             case SiteLost(site):
@@ -125,23 +102,13 @@ def _reached(
             case SitesApart(site, other):
                 apart.add(frozenset({site, other}))
             case SiteCutOff(site):
-                apart |= {frozenset({site, other}) for other in sites}
+                apart |= disconnected_by_isolation(cluster, site)
             case SharedRisk():
                 failed.update(incident.sites)
                 apart |= {frozenset({pair.site, pair.other}) for pair in incident.apart}
             case _:
                 pass
-    standing = sites - failed
-    if None in running:
-        return frozenset(standing)
-    reached = {site for site in running if site is not None}
-    while more := {
-        site
-        for site in standing - reached
-        if any(frozenset({site, via}) not in apart for via in reached)
-    }:
-        reached |= more
-    return frozenset(reached)
+    return Damage(sites=frozenset(failed)), frozenset(apart)
 
 
 _ALL_BUT_ONE = "all nodes but one keep running"

@@ -10,7 +10,7 @@ from quorate.checker.data_loss import DataAnswer
 from quorate.checker.results import Mark, Result
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.config.copies import Damage, arrays_of, stores_of
-from quorate.families.windows.config.needs import needed_to_commit
+from quorate.families.windows.config.reach import needed_to_commit
 from quorate.families.windows.config.recovery_sites import disasters
 from quorate.families.windows.names import BY_HAND
 from quorate.families.windows.recovery.losses import ASSUMED, Losses
