@@ -331,7 +331,7 @@ class Assumptions:
             are = "is a reboot, which is" if number == 1 else "are reboots, which are"
             yield f"{number} of these stops {are} never refused; a reboot hands over the vote"
         elif not any(budget != 0 for budget in faults.values()):
-            yield "nothing fails"
+            yield f"only {written(self.risk)} fails" if self.risk else "nothing fails"
         if self.in_order:
             at_once = f", because {written(self.risk)} fails" if self.risk else ""
             yield f"this happens in order{at_once}: " + ", then ".join(self._ordered())

@@ -119,6 +119,7 @@ class Membership:
             else steps_not_of(self.unbroken.system, trace),
             risk=self.assumptions.risk,
             miscounting=self.miscounting,
+            assumptions=self.assumptions,
         )
 
 

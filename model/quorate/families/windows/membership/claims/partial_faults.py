@@ -21,7 +21,10 @@ from quorate.families.windows.counting.wiring import Component, Wiring
 from quorate.families.windows.membership.assumptions import Assumptions
 from quorate.families.windows.membership.claims.claimed_cluster import what_keeps_running
 from quorate.families.windows.membership.claims.names import SURVIVES
-from quorate.families.windows.membership.claims.shared_risks import survives_risk, survives_risks
+from quorate.families.windows.membership.claims.shared_risks import (
+    checked_risks,
+    survives_risk,
+)
 from quorate.families.windows.membership.claims.survival import survives_often
 from quorate.families.windows.membership.labels import Halt
 from quorate.families.windows.membership.scenario import MembershipScenario
@@ -63,7 +66,7 @@ def partial_fault_claims(
     for fault in PARTIAL_FAULTS:
         times = requirements.partial_times(fault)
         if bool(times) == required:
-            links = [claim for _, claim in _site_links(cluster)] if fault == CUT else []
+            links = [c for _, c in _site_links(cluster) if c.path] if fault == CUT else []
             main = _survives(cluster, fault, times or 1)
             usual = {claim.name for claim in link_warnings(cluster, requirements)} if links else ()
             for claim in (replace(main, selected_with=tuple(c.name for c in links)), *links):
@@ -75,6 +78,7 @@ def checked_links(cluster: Cluster, requirements: Requirements) -> Iterator[tupl
     """Yield the connections between sites that `check` covers, each with its claim about quorum.
 
     Unless they are required, these are the single links that no accepted failure domain contains.
+    The claim has an empty `path` if the link cannot affect quorum.
     """
     exposure = requirements.exposure
     if requirements.partial_times(CUT) or requirements.partition:
@@ -92,7 +96,7 @@ def link_warnings(cluster: Cluster, requirements: Requirements) -> Iterator[Clai
     if requirements.partial_times(CUT):
         return
     for link, claim in checked_links(cluster, requirements):
-        if cluster.groups or _may_stop_cluster(cluster, link):
+        if claim.path and (cluster.groups or _may_stop_cluster(cluster, link)):
             remedy = _link_remedy(cluster, link)
             yield replace(
                 claim, expectation=Expectation.OPEN, is_required_if_named=True, remedy=remedy
@@ -120,7 +124,7 @@ def partial_fault_claims_under(cluster: Cluster, assumed: Assumptions) -> Iterat
     """Yield the property to which a stored trace or certificate may belong."""
     if assumed.halt is not None:
         yield _survives(cluster, assumed.halt.value, assumed.faults.crash or 1)
-    elif assumed.whom and assumed.risk.startswith(_LINK):
+    elif (assumed.whom or assumed.sites_apart) and assumed.risk.startswith(_LINK):
         yield _of_site_link(cluster, survives_risk(cluster, assumed), assumed.risk)
     elif assumed.faults.link:
         yield _survives(cluster, CUT, assumed.faults.link)
@@ -156,7 +160,7 @@ def _site_links(cluster: Cluster) -> Iterator[tuple[SiteLink, Claim]]:
     for link in links_of(cluster, Exposure()):
         risk = Risk(_LINK + link.name, links=(link.name,))
         exposure = Exposure(links=(link,), risks=(risk,))
-        for claim in survives_risks(cluster, Requirements(exposure=exposure)):
+        for _, claim in checked_risks(cluster, Requirements(exposure=exposure)):
             yield link, _of_site_link(cluster, claim, risk.name)
 
 

@@ -4,24 +4,26 @@ Quorum is not enough: the nodes that keep it may include no owner of a role, or 
 claim has the faults of a claim about quorum, which covers the runs in which the cluster stops.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 import z3
 
 from quorate.checker.claim import Claim, Expectation, SideCondition
-from quorate.families.windows.config import Cluster, Fault, Group, Requirements, Risk
+from quorate.families.windows.config import Cluster, Fault, Group, Requirements, Risk, SiteLink
 from quorate.families.windows.config.needs import needs_of
 from quorate.families.windows.config.requirements import CUT
-from quorate.families.windows.membership.assumptions import Assumptions
 from quorate.families.windows.membership.claims import covers
 from quorate.families.windows.membership.claims.names import CAN_RUN_AFTER, OF_ROLES, SURVIVES
 from quorate.families.windows.membership.claims.partial_faults import checked_links
-from quorate.families.windows.membership.claims.shared_risks import survives_risks, title_of
+from quorate.families.windows.membership.claims.shared_risks import (
+    checked_risks,
+    survives_risk,
+)
 from quorate.families.windows.membership.claims.survival import most, survives_often
 from quorate.families.windows.membership.incidents import shared_risk
-from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.model import Membership
+from quorate.families.windows.membership.role_needs import needs_under
 from quorate.families.windows.membership.scenario import MembershipScenario
 from quorate.system import Always
 from quorate.system.connectives import And, Or
@@ -63,6 +65,9 @@ def role_claims(
 
 def role_claims_under(scenario: MembershipScenario, of_quorum: Iterable[Claim]) -> Iterator[Claim]:
     """Yield the claims to which a stored trace or certificate may belong."""
+    assumed = scenario.assumptions
+    if assumed.sites_apart and not assumed.whom:
+        of_quorum = (*of_quorum, survives_risk(scenario.cluster, assumed))
     for claim in of_quorum:
         if _name(claim).partition("(")[0] in OF_ROLES:
             yield from (_of_role(claim, role) for role in scenario.cluster.groups)
@@ -82,21 +87,20 @@ def _of_network(
     is_required = requirements.partition or requirements.partial_times(CUT)
     expectation = Expectation.HOLDS if is_required else Expectation.OPEN
     for link, of_quorum in checked_links(cluster, requirements):
-        for role in roles:
-            claim = _of_role(_with_sites_apart(of_quorum, [link.sites]), role)
-            yield replace(claim, expectation=expectation, remedy=_link_remedy(cluster, role))
+        for role, claim in _of_roles(of_quorum, roles, [link.sites]):
+            remedy = _link_remedy(cluster, role, link)
+            yield replace(claim, expectation=expectation, remedy=remedy)
     if times := min(requirements.partition, most(Fault.PARTITION, cluster)):
         of_quorum = survives_often(cluster, Fault.PARTITION, times)
         yield from (_of_role(of_quorum, role) for role in roles)
 
 
 def _of_risks(cluster: Cluster, requirements: Requirements, roles: list[Group]) -> Iterator[Claim]:
-    risks = {title_of(risk.name): risk for risk in requirements.exposure.risks}
-    for claim in survives_risks(cluster, requirements):
-        risk = risks[claim.name]
+    for risk, of_quorum in checked_risks(cluster, requirements):
         apart = shared_risk(cluster, requirements.exposure, risk).apart
-        of_quorum = _with_sites_apart(claim, [(pair.site, pair.other) for pair in apart])
-        yield from (_of_role(of_quorum, r) for r in roles if not is_exempt_from(cluster, risk, r))
+        pairs = [(pair.site, pair.other) for pair in apart]
+        required = (role for role in roles if not is_exempt_from(cluster, risk, role))
+        yield from (claim for _, claim in _of_roles(of_quorum, required, pairs))
 
 
 def is_exempt_from(cluster: Cluster, risk: Risk, role: Group) -> bool:
@@ -111,14 +115,21 @@ def is_exempt_from(cluster: Cluster, risk: Risk, role: Group) -> bool:
     return any(site in cluster.sites_not_promised for site in risk.sites)
 
 
-def _with_sites_apart(claim: Claim, pairs: Iterable[tuple[str, ...]]) -> Claim:
-    """Record the disconnected sites if storage is located, so that a stored claim has them."""
-    scenario = claim.scenario
+def _of_roles(
+    of_quorum: Claim, roles: Iterable[Group], sites_apart: Sequence[tuple[str, ...]]
+) -> Iterator[tuple[Group, Claim]]:
+    """Yield a claim for each role that the fault can affect, through quorum or its storage."""
+    scenario = of_quorum.scenario
     assert isinstance(scenario, MembershipScenario)
-    if not scenario.cluster.storage:
-        return claim
-    assumptions = replace(scenario.assumptions, sites_apart=tuple(pairs))
-    return replace(claim, scenario=replace(scenario, assumptions=assumptions))
+    cluster, assumed = scenario.cluster, scenario.assumptions
+    if cluster.storage:
+        # A stored claim has only its scenario, so that must say what happens to the storage.
+        assumed = replace(assumed, sites_apart=tuple(sites_apart))
+        of_quorum = replace(of_quorum, scenario=replace(scenario, assumptions=assumed))
+    affected = {site for pair in sites_apart for site in pair if not cluster.nodes_in(site)}
+    for role in roles:
+        if assumed.whom or any(affected & {*row.sites} for row in cluster.storage_of(role)):
+            yield role, _of_role(of_quorum, role)
 
 
 def _name(of_quorum: Claim) -> str:
@@ -129,8 +140,8 @@ def _of_role(of_quorum: Claim, role: Group) -> Claim:
     scenario = of_quorum.scenario
     assert isinstance(scenario, MembershipScenario)
     cluster, assumed = scenario.cluster, scenario.assumptions
-    needs, name = needs_of(cluster, role), written(role.name)
-    needed = [*needs.nodes, *(_reaching(cluster, assumed, sites) for sites in needs.copies)]
+    name = written(role.name)
+    needed = [need.nodes for need in needs_under(cluster, role, assumed)]
     fault = number_of(assumed.faults.partition or 0, "network partition")
     if assumed.risk:
         fault = f"the loss of {written(assumed.risk)}"
@@ -151,18 +162,6 @@ def _of_role(of_quorum: Claim, role: Group) -> Claim:
     )
 
 
-def _reaching(cluster: Cluster, assumed: Assumptions, copies: tuple[str, ...]) -> tuple[str, ...]:
-    """Return the nodes that still reach one of the sites with `copies` of some data."""
-    faults = zip(assumed.in_order, assumed.whom, strict=False)
-    lost = {targets[0][0] for label, targets in faults if label is ActionLabel.SITE_FAILURE}
-    apart = [{*pair} for pair in assumed.sites_apart]
-    return tuple(
-        node.name
-        for node in cluster.nodes
-        if any(site not in lost and {node.site, site} not in apart for site in copies)
-    )
-
-
 def _needs_of_other_roles(cluster: Cluster, role: Group) -> Iterator[str]:
     """Yield what the membership model cannot decide, because it does not place roles."""
     if cluster.enforced_anti_affinity and cluster.rivals(role):
@@ -173,7 +172,12 @@ def _needs_of_other_roles(cluster: Cluster, role: Group) -> Iterator[str]:
         yield "the roles that others start after stay online when a link or failure domain is lost"
 
 
-def _link_remedy(cluster: Cluster, role: Group) -> str:
+def _link_remedy(cluster: Cluster, role: Group, link: SiteLink) -> str:
+    if not all(map(cluster.nodes_in, link.sites)):
+        return (
+            f"Keep a synchronous copy of the data of {written(role.name)} in the site of its "
+            "owners, or add a second link."
+        )
     if role.required_secondaries:
         return (
             f"Give {written(role.name)} enough synchronous replicas in each site that can keep "

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from typing import TypeAlias
 
 from quorate.checker.claim import Claim, Topic
-from quorate.families.windows.config import Cluster, Exposure, Requirements
+from quorate.families.windows.config import Cluster, Exposure, Requirements, Risk
 from quorate.families.windows.membership.assumptions import Assumptions, Faults
 from quorate.families.windows.membership.claims import covers, properties
 from quorate.families.windows.membership.claims.claimed_cluster import (
@@ -37,14 +37,16 @@ _TargetedFault: TypeAlias = tuple[ActionLabel, tuple[tuple[str, ...], ...]]
 def survives_risks(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
     """The claims that the cluster survives each unaccepted risk, if it should survive any fault.
     Parts that the cluster does not have are ignored, as when a change removes one."""
-    if not requirements.promises_something:
-        return
+    return (claim for _, claim in checked_risks(cluster, requirements) if claim.path)
+
+
+def checked_risks(cluster: Cluster, requirements: Requirements) -> Iterator[tuple[Risk, Claim]]:
+    """Also yield the risks that cannot affect quorum, whose claims have an empty `path`."""
     exposure = requirements.exposure
     for risk in exposure.risks:
-        failing = shared_risk(cluster, exposure, risk)
-        faults = () if risk.accepted else tuple(_faults(cluster, exposure, failing))
-        if faults:
-            yield survives_risk(cluster, _assumed(risk.name, faults))
+        if requirements.promises_something and not risk.accepted:
+            faults = tuple(_faults(cluster, exposure, shared_risk(cluster, exposure, risk)))
+            yield risk, survives_risk(cluster, _assumed(risk.name, faults))
 
 
 def title_of(risk: str) -> str:
@@ -71,7 +73,7 @@ def survives_risk(cluster: Cluster, assumptions: Assumptions) -> Claim:
     return Claim(
         name=title_of(assumptions.risk),
         sentence=f"{what_keeps_running(cluster)} when {written(assumptions.risk)} fails, and with "
-        f"it {enumerated([*_taken(faults)])}{at_once}",
+        f"it {enumerated([*_taken(faults)] or ['no voter'])}{at_once}",
         topic=Topic.survival(f"the loss of {assumptions.risk}"),
         why="parts that share something fail together, and the design should tolerate one fault",
         violation=what_is_lost(cluster),

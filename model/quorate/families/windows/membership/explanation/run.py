@@ -1,11 +1,12 @@
 """A run that refutes a claim, as the sequence of its moments."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.checker.explanation import Heading, heading
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster
+from quorate.families.windows.membership.assumptions import Assumptions
 from quorate.families.windows.membership.labels import Miscounting
 from quorate.families.windows.membership.situation import Moment, Situation
 from quorate.families.windows.names import ClusterNames
@@ -19,7 +20,7 @@ class Run:
     ever, `moments[loop_start]` follows the last moment. `against_rules` are the numbers of steps
     that are possible only because a rule is broken. If all faults are really one fault, `risk` is
     the name of what the failed parts share. `miscounting` is set if the broken rule is about
-    counting votes.
+    counting votes. The `assumptions` say what happens to storage, which no moment shows.
     """
 
     context: Context
@@ -29,6 +30,7 @@ class Run:
     against_rules: frozenset[int] = frozenset()
     risk: str = ""
     miscounting: Miscounting | None = None
+    assumptions: Assumptions = field(default_factory=Assumptions)
 
     def __post_init__(self) -> None:
         what = f"the run of {self.context.title!r}"

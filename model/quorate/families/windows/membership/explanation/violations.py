@@ -8,8 +8,8 @@ from itertools import combinations
 from typing import Self
 
 from quorate.checker.family import Chapter
-from quorate.families.windows.config.needs import needed_to_commit
 from quorate.families.windows.config.pool import FaultDomain, Pool
+from quorate.families.windows.config.reach import Need, NeedKind, sites_left
 from quorate.families.windows.membership.explanation.conclusion import (
     Conclusion,
     has_half,
@@ -35,6 +35,7 @@ from quorate.families.windows.membership.explanation.reason_text import (
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.vote_text import arithmetic, witness_words
 from quorate.families.windows.membership.labels import ActionLabel
+from quorate.families.windows.membership.role_needs import damage_under, needs_under
 from quorate.text import agreeing, capital, enumerated, number_of, written
 
 
@@ -213,19 +214,42 @@ def _role_offline(run: Run) -> Fact | None:
     roles = run.cluster.groups_named([run.context.about])
     if not (roles and run.end.partitions):
         return None
-    role, owners = written(roles[0].name), frozenset(run.cluster.can_run(roles[0]))
-    nodes = min(run.end.partitions, key=lambda side: len(side & owners))
-    lack = "cannot reach its data"
-    if any(map(nodes.isdisjoint, needed_to_commit(run.cluster, roles[0]))):
-        lack = "too few synchronous replicas are left to commit"
-    if nodes.isdisjoint(owners):
-        lack = f"only {run.names.listed(owners)} can run it automatically"
+    needs = needs_under(run.cluster, roles[0], run.assumptions)
+    sides = run.names.by_order(run.end.partitions)
+    unmet = [(need, side) for need in needs for side in sides if side.isdisjoint(need.nodes)]
+    if not unmet:
+        return None
+    need, nodes = unmet[0]
+    role, lack = written(roles[0].name), _lack(run, need)
     fault = f"{written(run.risk)} fails" if run.risk else faults_in_words(run)
     if run.context.title.startswith("can-run-after-cut") and (last := run.moments[-1].event):
         fault = between_sites(run.names, last) or fault
     cause = f"{_subject(run, nodes, 'keeps', 'keep')} quorum, but {lack}"
     sentence = f"If {fault}, {role} can go offline: {cause}"
-    return Fact(Violation.ROLE_OFFLINE, sentence, (nodes,), lost=role, cause=cause)
+    copies = {site for row in need.storage for site in row.sites}
+    reasons = tuple(
+        f"Sites {enumerated([*map(written, pair)])} have no direct link left for storage traffic."
+        for pair in run.assumptions.sites_apart
+        if copies.intersection(pair)
+    )
+    return Fact(Violation.ROLE_OFFLINE, sentence, (nodes,), reasons=reasons, lost=role, cause=cause)
+
+
+def _lack(run: Run, need: Need) -> str:
+    """Say what the nodes with quorum lack."""
+    if need.reason is NeedKind.OWNER:
+        return f"only {run.names.listed(frozenset(need.nodes))} can run it automatically"
+    if need.reason is NeedKind.SECONDARY:
+        return "too few synchronous replicas are left to commit"
+    stores = []
+    for row in need.storage:
+        name = f"{'disk' if need.reason is NeedKind.DISK else 'volume'} {written(row.name)}"
+        sites = [*map(written, sites_left(row, damage_under(run.assumptions)))]
+        if row.sites and not sites:
+            return f"its {name} goes down with site {enumerated([*map(written, row.sites)])}"
+        stores.append(f"{name} in site {enumerated(sites, 'or')}" if sites else name)
+    users = "possible owner" if need.reason is NeedKind.DISK else "member"
+    return f"no remaining {users} reaches {'both ' * (len(stores) == 2)}its {enumerated(stores)}"
 
 
 def _runs_on(run: Run, _: Conclusion) -> Fact | None:

@@ -16,6 +16,7 @@ from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.picture.headline import headline
 from quorate.families.windows.membership.picture.site_plan import scene_of
 from quorate.families.windows.membership.picture.states import RUNNING, States
+from quorate.text import written
 
 _MOST_PANELS = 6
 _ROUTINE = {ActionLabel.ADJUST_VOTES, ActionLabel.CATCH_UP, ActionLabel.RESTART, ActionLabel.HEAL}
@@ -124,6 +125,8 @@ def _caption(run: Run, steps: Sequence[Step]) -> Caption:
     text = "; ".join(texts)
     if run.risk and len(steps) > 1:
         text = faults_in_words(run)
+    elif run.risk and not run.steps:
+        text = f"{written(run.risk)} fails, which does not affect quorum"
     elif first.number:
         text = run.names.sentence(text).removesuffix(".")
     if run.loop_start is not None and last.moment == run.steps:

@@ -19,6 +19,7 @@ from quorate.families.windows.membership.explanation.steps import explain
 from quorate.families.windows.membership.explanation.violations import Fact, Violation
 from quorate.families.windows.membership.picture.site_plan import weight, witness_card
 from quorate.families.windows.membership.picture.storage import with_storage
+from quorate.families.windows.membership.role_needs import needs_under
 from quorate.families.windows.membership.situation import Situation
 
 _CULPRITS = {
@@ -122,6 +123,10 @@ class States:
             [role] = cluster.groups_named([self.run.context.about])
             if node not in cluster.can_run(role):
                 yield "no automatic failover" if role.has_replicas else "cannot run the role"
+            elif now is self.run.end and node in now.running:
+                needs = needs_under(cluster, role, self.run.assumptions)
+                if any(need.storage and now.running.isdisjoint(need.nodes) for need in needs):
+                    yield "storage unreachable"
         elif kind in OF_STORAGE:
             yield "drives online" if node in now.running else "drives lost"
         elif kind is Violation.FORCED_LOST:
