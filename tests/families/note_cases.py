@@ -566,6 +566,14 @@ WINDOWS = {
             r'"East"(?=, "West"\]\nnodes)', '{ name = "East", manual_failover = true }'
         )
     },
+    (NO_PROOF, "can-recover-by-hand of VM1"): {
+        "mixed-replication": STRETCHED.sub(r"(volumes|writes_to) = \[", r'\g<0>"Log", ')
+        .sub(r'"West"(?=\]\nnodes)', '{ name = "West", manual_failover = true }')
+        .add(
+            "stretched-cluster.toml",
+            '[[storage]]\nname = "Log"\nsites = ["East", "West"]\nreplication = "asynchronous"',
+        )
+    },
     (NO_PROOF, "can-recover-by-hand of AG1"): {
         "listener-owners": example("availability-group-dr.toml").sub(
             'kind = "Network Name"', 'kind = "Network Name"\npossible_owners = ["SQL1", "SQL2"]'

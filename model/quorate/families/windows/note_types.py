@@ -9,6 +9,7 @@ from quorate.checker.note_types import (
     EVERY_PROPERTY,
     USE_EXPORT,
     Conditional,
+    Defect,
     InConfig,
     NoEffect,
     NoteType,
@@ -272,6 +273,16 @@ NOTES = {
         "The cluster file omits an availability group's lease timeout or the heartbeat settings.",
         _FILE_DEFAULT,
         "Add these settings if your cluster does not use the defaults.",
+    ),
+    "mixed-replication": NoteType(
+        "A resource uses both synchronously and asynchronously replicated storage, so a data file "
+        "can be ahead of its log after a failover.",
+        Defect(
+            ("can-recover-by-hand",),
+            "no database or application needs its synchronous and asynchronous copies to match",
+        ),
+        "Replicate the disks in the same mode and consistency group. If their data is unrelated, "
+        "accept the note.",
     ),
     "replication-mode": NoteType(
         "Storage has copies in several sites, but the input does not say how they are replicated.",

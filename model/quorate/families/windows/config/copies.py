@@ -2,12 +2,14 @@
 
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, replace
+from itertools import permutations
 from typing import TypeAlias
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.families.windows.config.cluster import Cluster
 from quorate.families.windows.config.groups import Group, Replica, Replication
 from quorate.families.windows.config.pool import Copies, Pool, VirtualDisk
+from quorate.families.windows.config.resources import Resource, ResourceKind
 from quorate.families.windows.config.storage import Storage
 from quorate.families.windows.config.witnesses import SERVER
 from quorate.text import enumerated, written
@@ -71,6 +73,11 @@ class Store:
     suspects: "tuple[Store, ...]" = ()
     is_replicated_by_sql: bool = False
 
+    @property
+    def can_be_forced(self) -> bool:
+        """Whether an operator can put a copy into service that the cluster would not use."""
+        return any(copy.needs_operator or copy.host for copy in self.copies)
+
     def current_copies(self) -> Collection[Copy]:
         """The copies that have every write while the cluster is healthy."""
         return [copy for copy in self.copies if copy.mode is Replication.SYNCHRONOUS]
@@ -114,6 +121,20 @@ def may_use(cluster: Cluster, group: Group, arrays: Collection[Array]) -> bool:
     """Whether the role may run from one of the arrays. It never runs from a standby copy."""
     stores = (s for store in stores_of(cluster, group) for s in (store, *store.suspects))
     return any(c.array in arrays and not c.needs_operator for store in stores for c in store.copies)
+
+
+def mixed_replication(cluster: Cluster, group: Group) -> Iterator[tuple[Resource, str, str]]:
+    """Yield each resource with two stores, of which the first can outrun the second (rule SR3)."""
+    storage = cluster.storage_of(group)
+    for resource in group.resources if any(row.standby_sites for row in storage) else ():
+        if resource.kind is ResourceKind.FILE_SHARE:
+            continue  # Its files do not refer to each other.
+        names: Collection[str] = resource.writes_to
+        if resource.locks_files and not names:
+            names = group.disks & group.below(resource.name) or group.disks
+        for ahead, behind in permutations((row for row in storage if row.name in names), 2):
+            if behind.standby_sites and {*ahead.sites} - {*behind.sites}:
+                yield resource, ahead.name, behind.name
 
 
 def store_named(cluster: Cluster, name: str) -> Store:
@@ -223,7 +244,7 @@ def loss_of(
         complete = left  # One of them is the source, whatever the mode is.
 
     def judged(copy: Copy) -> DataAnswer:
-        lag = DataAnswer() if copy in complete else _lag(store, copy)
+        lag = DataAnswer() if copy in complete else lag_of(store, copy)
         return DataAnswer.worst([lag, *(loss_of(part, damage, current) for part in copy.stores)])
 
     return min(map(judged, left), key=lambda answer: answer.loss.rank)
@@ -238,7 +259,8 @@ def why_destroyed(store: Store, damage: Damage) -> str:
     return f"{store.name} is stored only {enumerated([copy.place for copy in store.copies])}"
 
 
-def _lag(store: Store, copy: Copy) -> DataAnswer:
+def lag_of(store: Store, copy: Copy) -> DataAnswer:
+    """Say what is lost with a copy that is not known to have every write."""
     subject = f"the copy of {store.name} {copy.place}"
     if copy.mode is None:
         key = "commit in replicas" if copy.host else "replication under [[storage]]"

@@ -13,7 +13,11 @@ from quorate.families.windows.readers.hosted_witness import (
 )
 from quorate.families.windows.readers.imported import Imported
 from quorate.families.windows.readers.machine_storage import local_files, storage_assumptions
-from quorate.families.windows.readers.storage import unnamed_volumes, unused_volume_notes
+from quorate.families.windows.readers.storage import (
+    mixed_replication_notes,
+    unnamed_volumes,
+    unused_volume_notes,
+)
 from quorate.families.windows.readers.unmodelled_resources import (
     NO_LOCATION,
     unknown_databases,
@@ -61,13 +65,16 @@ def with_common_checks(
         *unknown_files(cluster, read.unmodelled, origin, why_unlocated),
     )
     noted = {(note.id, note.about) for note in read.notes}
-    assumed = storage_assumptions(cluster, read.unmodelled, origin)
+    of_storage = (
+        *storage_assumptions(cluster, read.unmodelled, origin),
+        *mixed_replication_notes(cluster, origin),
+    )
     notes = (
         *notes_on(added),
         *(() if is_address_checked else whose_address(cluster, origin)),
         *read.notes,
         *unused_volume_notes(read),
-        *(note for note in assumed if (note.id, note.about) not in noted),
+        *(note for note in of_storage if (note.id, note.about) not in noted),
     )
     if {"witness-on-dfs", "witness-like-dfs"}.isdisjoint(note.id for note in notes):
         notes += tuple(possible_namespace(cluster, origin))

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import product
+from itertools import islice, product
 
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.notes import Note, NoteKind
@@ -17,7 +17,13 @@ from quorate.families.windows.config import (
     ResourceKind,
     Storage,
 )
-from quorate.families.windows.config.copies import Damage, loss_of, shared_stores, stores_of
+from quorate.families.windows.config.copies import (
+    Damage,
+    loss_of,
+    mixed_replication,
+    shared_stores,
+    stores_of,
+)
 from quorate.families.windows.config.groups import Replication
 from quorate.families.windows.config.needs import left_without
 from quorate.families.windows.config.recovery_sites import disasters
@@ -116,6 +122,23 @@ def replication_notes(cluster: Cluster, values: Table, origin: Origin) -> Iterat
         )
         place = origin.place(("storage", cluster.storage.index(rows[0])))
         yield Note(NoteKind.ASSUMED, place, text, id="replication-mode", about=tuple(roles))
+
+
+def mixed_replication_notes(cluster: Cluster, origin: Origin) -> Iterator[Note]:
+    """Report each role whose copies can be from different moments (rule SR3)."""
+    for group in cluster.groups:
+        for resource, ahead, behind in islice(mixed_replication(cluster, group), 1):
+            text = (
+                f"{quoted(resource.name)} keeps data on {quoted(ahead)} and {quoted(behind)}, and "
+                f"the asynchronous copy of {quoted(behind)} can lag behind {quoted(ahead)}. After "
+                "a failover, a data file can be ahead of its log or behind it, so a database may "
+                "not recover; replicate both in the same mode and consistency group"
+            )
+            index = [row.name for row in cluster.storage].index(behind)
+            place = origin.place(("storage", index, "replication"))
+            guests = (other.name for other in cluster.groups if group.name in other.hosted_by)
+            roles = (group.name, *guests)
+            yield Note(NoteKind.WARNING, place, text, id="mixed-replication", about=roles)
 
 
 def _lost_volumes(cluster: Cluster, requirements: Requirements) -> Iterator[tuple[str, str]]:

@@ -24,10 +24,17 @@ from quorate.families.windows.readers import Imported, Touches
 from quorate.families.windows.readers.unmodelled import NO_DEPENDENCIES, UNREAD_LOGS
 from quorate.families.windows.readers.unmodelled_resources import COPIES
 from quorate.families.windows.recovery.claims import all_databases_replicated
+from quorate.families.windows.recovery.forced_failover import Side, forced_loss
 from quorate.text import written
 
 DIVERGED = DataAnswer(DataLoss.RECENT_WRITES, "two nodes can write at the same time")
 UNPROTECTED = DataAnswer(DataLoss.UNKNOWN, "the old owner may still write to its copy")
+_INCONSISTENT = DataAnswer(
+    DataLoss.UNKNOWN,
+    "a forced failover would mix synchronous and asynchronous copies, so recent writes may be "
+    "lost, and a database may not recover if its data file and log do not match",
+)
+_MIXED = "mixed-replication"
 ASSUMED = (
     "failed nodes, sites and storage never come back, every copy was healthy, standalone "
     "replicas have their own disks, an instance with a replica has no other databases, "
@@ -58,25 +65,54 @@ class Losses:
         name: str,
         damage: Damage,
         current: Callable[[Store], Collection[Copy]] = Store.current_copies,
+        side: Side | None = None,
     ) -> DataAnswer:
-        answer = DataAnswer.worst(loss_of(store, damage, current) for store in self.stores[name])
+        """Judge a recovery on the `side`, which by default has all nodes that survive."""
+        cluster, stores = self.loaded.config.cluster, self.stores[name]
+        answer = DataAnswer.worst(loss_of(store, damage, current) for store in stores)
+        if name in self._manual_owners:
+            side = side or Side(frozenset(cluster.node_names) - damage.nodes)
+            owners = self._manual_owners[name]
+            forced = forced_loss(cluster, stores, owners, side, damage=damage, current=current)
+            answer = self.with_consistency(name, DataAnswer.worst([answer, forced]))
         doubt = next(self._doubts(name, answer), "") if damage != Damage() else ""
         return DataAnswer(DataLoss.UNKNOWN, doubt) if doubt else answer
 
-    def of_all(self, damage: Damage) -> Mapping[str, DataAnswer]:
-        answers = {name: self.of(name, damage) for name in {*self._representatives.values()}}
+    def with_consistency(self, name: str, lag: DataAnswer) -> DataAnswer:
+        """More than recent writes is at stake if only a part of the data lags (rule SR3)."""
+        notes = (doubt.note for doubt in self.loaded.doubts if doubt.prevents_proof)
+        is_mixed = any(note.id == _MIXED and name in note.about for note in notes)
+        return _INCONSISTENT if is_mixed and lag.loss is DataLoss.RECENT_WRITES else lag
+
+    @cached_property
+    def _manual_owners(self) -> Mapping[str, tuple[str, ...]]:
+        """Where an operator can move each role or volume that has replicas or standby copies."""
+        cluster = self.loaded.config.cluster
+        roles = {group.name: group for group in cluster.groups}
+        return {
+            name: cluster.manual_owners(roles[name]) if name in roles else cluster.node_names
+            for name, stores in self.stores.items()
+            if any(store.can_be_forced for store in stores)
+        }
+
+    def of_all(self, damage: Damage, side: Side | None = None) -> Mapping[str, DataAnswer]:
+        firsts = {*self._representatives.values()}
+        answers = {name: self.of(name, damage, side=side) for name in firsts}
         return {
             n: answers[like] for n, like in self._representatives.items()
         } or self.without_stores
 
     @cached_property
     def _representatives(self) -> Mapping[str, str]:
-        """For each name, the first that has the same stores and the same doubts."""
+        """For each name, the first that has the same stores, owners and doubts."""
         subjects = [{*setting.about} for setting in self.loaded.config.unmodelled]
         subjects += ({*doubt.note.about} for doubt in self.loaded.doubts)
         firsts = dict[object, str]()
         return {
-            name: firsts.setdefault((stores, *(name in names for names in subjects)), name)
+            name: firsts.setdefault(
+                (stores, self._manual_owners.get(name), *(name in names for names in subjects)),
+                name,
+            )
             for name, stores in self.stores.items()
         }
 
@@ -117,6 +153,8 @@ class Losses:
             if reaches or (may_have_copy and answer.loss is DataLoss.ALL):
                 yield f"quorate does not model {setting.setting}"
         for doubt in self.loaded.doubts:
+            if doubt.note.id == _MIXED:
+                continue  # It matters only to a recovery that uses the asynchronous copy.
             is_about = not doubt.note.about or name in doubt.note.about
             if is_about and doubt.prevents_proof and doubt.affects_property(BY_HAND):
                 yield doubt.note.text

@@ -8,6 +8,7 @@ from quorate.families.windows.config import Group
 from quorate.families.windows.config.copies import Copy, Damage, Store
 from quorate.families.windows.config.steps import StepKind
 from quorate.families.windows.membership.script import Script
+from quorate.families.windows.recovery.forced_failover import Side
 from quorate.families.windows.recovery.losses import Losses, unflushed_losses
 from quorate.families.windows.what_if.outcomes import History, Moved
 from quorate.families.windows.what_if.roles import Roles
@@ -18,13 +19,18 @@ _STOP_ROLES = {StepKind.DRAIN, StepKind.SHUTDOWN, StepKind.STOP}
 def data_answers(losses: Losses, roles: Roles) -> Mapping[str, DataAnswer]:
     """Return the worst answer for each role or volume, over all histories of one outcome."""
     script, damage = roles.script, damage_of(roles.script)
+    end = script.faulty[-1]
+    # If no cluster runs, an operator can force quorum on any node that is up.
+    nodes = frozenset[str]().union(*roles.running) or frozenset(script.cluster.node_names) - end.off
+    side = Side(nodes, end.apart)
 
     def answers(name: str) -> Iterator[DataAnswer]:
         groups = script.cluster.groups_named([name])
         for history in roles.histories:
             course = _Course(script, history, damage, groups[0] if groups else None)
-            yield losses.of(name, damage, course.current_copies)
-            yield from course.overwritten(losses.stores[name])
+            yield losses.of(name, damage, course.current_copies, side)
+            for lag in course.overwritten(losses.stores[name]):
+                yield losses.with_consistency(name, lag)
             yield from (answer for g in groups for answer in _unflushed(roles, g, history))
 
     return {
