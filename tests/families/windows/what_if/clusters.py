@@ -3,6 +3,8 @@
 from quorate.checker.installed import default_family
 from quorate.families.windows.readers import parse_native
 
+REACTIONS = {"start", "come online", "stop", "go offline"}
+REACTIONS |= {"begin failover", "begin failback", "transfer", "take over"}
 MODES = {
     None: "node-majority",
     "share": "node-and-file-share-majority",
@@ -36,6 +38,17 @@ def running(text, steps):
     result = answer(text, steps)
     assert result.reason is None
     return {"+".join(map("".join, outcome.running)) for outcome in result.outcomes}
+
+
+def at_rest(model, states):
+    seen, waiting, resting = {*states}, [*states], set()
+    while waiting:
+        state = waiting.pop()
+        after = {then for name, _, then in model.steps(state) if name.split(":")[0] in REACTIONS}
+        resting |= set() if after else {state}
+        waiting += after - seen
+        seen |= after
+    return resting
 
 
 def summaries(result):

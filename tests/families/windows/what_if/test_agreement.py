@@ -15,14 +15,12 @@ from quorate.families.windows.groups.model import moments
 from quorate.families.windows.groups.situation import Counted, Phase, ResourceState
 from quorate.families.windows.readers import parse_native
 from tests.families.windows.groups.plain_groups import PlainGroups
-from tests.families.windows.what_if.clusters import answer, cluster_file
+from tests.families.windows.what_if.clusters import answer, at_rest, cluster_file
 from tests.families.windows.what_if.test_roles import ORDER
 from tests.sweeping import TIMES, more
 
 pytestmark = pytest.mark.slow
 
-REACTIONS = {"start", "come online", "stop", "go offline"}
-REACTIONS |= {"begin failover", "begin failback", "transfer", "take over"}
 VERBS = {"comes-back-after-crash": "crash", "can-be-drained": "drain"}
 COMPARED = {*VERBS, "survives-crash(1)", "never-together", "started-by-hand"}
 ACTIONS = {"crash": "crash", "start": "return", "drain": "drain", "resume": "resume"}
@@ -65,17 +63,6 @@ def generated(seed):
 
 def allows(service, node, *, online):
     return service.runs in {None, online} and (not online or node in service.nodes)
-
-
-def at_rest(model, states):
-    seen, waiting, resting = {*states}, [*states], set()
-    while waiting:
-        state = waiting.pop()
-        after = {then for name, _, then in model.steps(state) if name.split(":")[0] in REACTIONS}
-        resting |= set() if after else {state}
-        waiting += after - seen
-        seen |= after
-    return resting
 
 
 def after_step(model, state, verb, name):

@@ -32,6 +32,7 @@ from quorate.families.windows.config.copies import Array, arrays_of
 from quorate.families.windows.config.exposure import Exposure, SiteLink, links_of
 from quorate.families.windows.config.groups import Group
 from quorate.families.windows.config.replicas import replica_conflicts, replica_nodes
+from quorate.families.windows.config.resources import Resource
 from quorate.text import written
 
 MOST_NODES_WITH_STEPS = 64
@@ -188,6 +189,8 @@ class ScriptStep:
     number: int = 0
     may_restart: bool = False
     move: RoleMove | None = None
+    resource: Resource | None = None
+    """The resource that fails, unless it may be any resource of the failed role."""
 
     @property
     def nodes(self) -> frozenset[str]:
@@ -299,8 +302,8 @@ def _step(
     if kind is StepKind.CUT:
         return _cut_step(step, rest, cluster, links or links_of(cluster, Exposure()))
     if kind is StepKind.FAIL:
-        role = service_in(rest, cluster.group_names, "role")
-        return replace(step, after=replace(before, failed_role=role))
+        role, resource = _failing(rest, cluster)
+        return replace(step, after=replace(before, failed_role=role), resource=resource)
     if kind is StepKind.LOSE_STORAGE:
         if not (arrays := _arrays_in(rest, cluster) - before.lost_arrays):
             raise StepError("this storage is already lost; remove this step")
@@ -328,6 +331,29 @@ def _step(
         raise StepError(f"{kind.value} takes one node; write a step for each")
     check_commas(sides, word)
     return ScriptStep(text, kind, tuple(map(frozenset, sides)), "", before)
+
+
+def _failing(text: str, cluster: Cluster) -> tuple[str, Resource | None]:
+    """Parse a role, a resource or "RESOURCE of ROLE". A role hides a resource of its name."""
+    meanings = dict[str, list[tuple[str, Resource | None]]]()
+    spellings = [*cluster.volumes]
+    for group in cluster.groups:
+        for resource in group.resources:
+            for name in (resource.name, f"{resource.name} of {group.name}"):
+                meanings.setdefault(name.casefold(), []).append((group.name, resource))
+                # Suggestions for a misspelt name list the long forms only if one was typed.
+                if name == resource.name or " of " in text.casefold():
+                    spellings.append(name)
+    name = service_in(text, [*spellings, *cluster.group_names], "role or resource")
+    if name in cluster.group_names:
+        return name, None
+    if name in cluster.volumes:
+        raise StepError(f"{written(name)} is a shared volume, not part of a role; use lose-storage")
+    first, *others = meanings[name.casefold()]
+    if others:
+        example = f"fail {written(name)} of {written(first[0])}"
+        raise StepError(f'several roles have this resource; name one, as in "{example}"')
+    return first
 
 
 def _arrays_in(text: str, cluster: Cluster) -> set[Array]:

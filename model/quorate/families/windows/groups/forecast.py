@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import NamedTuple, TypeAlias
 
 from quorate.families.windows.config import Cluster, FailbackPolicy, Group, Node, bundles
+from quorate.families.windows.config.resources import ResourceKind, SqlType
 from quorate.families.windows.groups.start import beginnings
 
 _MOST_FAILOVERS = 64
@@ -38,6 +39,8 @@ class Status(enum.Enum):
 
 _WITHOUT_OWNER = {Status.LOST, Status.UNOWNED}
 _IDLE = {*_WITHOUT_OWNER, Status.MANUAL, Status.STOPPED}
+_STARTED = {Status.ONLINE, Status.FAILING, Status.FAILED, Status.STRANDED, Status.STOPPED}
+"""Some resources may be online. An export does not show which, if the role was not online."""
 _CLAIMING = {Status.ONLINE, Status.STARTING, Status.HELD}
 
 
@@ -57,6 +60,8 @@ class RoleState(NamedTuple):
     """Whether it is a primary replica without a partner for automatic failover (rules L2, L7)."""
     instance: str = ""
     """The failover cluster instance that hosts the primary replica, if any (rule S3)."""
+    failed: frozenset[str] = frozenset()
+    """The resources that have failed on this owner, if it is known which."""
 
     @property
     def is_owned(self) -> bool:
@@ -250,7 +255,7 @@ class _Role:
 
     def _move(self, state: RoleState, node: str) -> Iterator[RoleState]:
         """Transfer the role. Whether a move starts a role that is started by hand is open."""
-        moved = state._replace(node=node, has_restarted=True)
+        moved = state._replace(node=node, has_restarted=True, failed=frozenset())
         if state.status is Status.STOPPED:
             yield moved
         if not self.group.auto_start:
@@ -419,6 +424,31 @@ class _Role:
     def _after(self, state: RoleState, nodes: Sequence[str]) -> Sequence[str]:
         """Rotate the nodes so that those after the owner in NodeList come first (rule G4)."""
         return sorted(nodes, key=lambda node: self._places[node] <= self._places[state.node])
+
+
+def online_resources(
+    cluster: Cluster, group: Group, state: RoleState, *failing: str
+) -> frozenset[str]:
+    """The resources that may be online in this state, once the `failing` ones fail (rule R7)."""
+    if state.status not in _STARTED:
+        return frozenset()
+    node = cluster.nodes[cluster.node_names.index(state.node)]
+    working, online = group.online_at(node).difference(state.failed, failing), set[str]()
+    for resource in group.providers_first:
+        if resource.name in working and resource.depends_on.satisfied_by(online):
+            online.add(resource.name)
+    return frozenset(online)
+
+
+def status_for_clients(cluster: Cluster, group: Group, state: RoleState) -> Status:
+    """Count a role as online if it has lost only spare addresses or SQL Server Agent."""
+    if not state.failed:
+        return state.status
+    online = online_resources(cluster, group, state)
+    addresses = {address.name for address in group.of_kind(ResourceKind.ADDRESS)}
+    spare = addresses if addresses & online else set()
+    needed = {r.name for r in group.resources if r.sql_type is not SqlType.AGENT} - spare
+    return Status.ONLINE if online and needed <= online else state.status
 
 
 def failures(group: Group) -> set[Status]:

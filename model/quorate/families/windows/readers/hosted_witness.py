@@ -8,7 +8,7 @@ from ipaddress import ip_address
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
 from quorate.families.kit.origin import Origin
-from quorate.families.windows.config import Cluster, ResourceKind, WitnessKind
+from quorate.families.windows.config import Cluster, Group, ResourceKind, WitnessKind
 from quorate.families.windows.config.witnesses import SERVER, path_in
 from quorate.families.windows.readers.key import Touches
 from quorate.families.windows.readers.unmodelled import Unmodelled
@@ -254,12 +254,20 @@ def _servers(cluster: Cluster) -> Iterator[str]:
     network names and its virtual machines."""
     yield cluster.name
     for group in cluster.groups:
-        for kind in (ResourceKind.NETWORK_NAME, ResourceKind.DISTRIBUTED_NETWORK_NAME):
-            yield from (resource.name for resource in group.of_kind(kind))
-        machines = group.of_kind(ResourceKind.VIRTUAL_MACHINE)
-        yield from machine_names(
-            group.name if machines else "", [machine.name for machine in machines]
-        )
+        yield from _servers_in(group)
+
+
+def _servers_in(group: Group) -> Iterator[str]:
+    for kind in (ResourceKind.NETWORK_NAME, ResourceKind.DISTRIBUTED_NETWORK_NAME):
+        yield from (resource.name for resource in group.of_kind(kind))
+    machines = group.of_kind(ResourceKind.VIRTUAL_MACHINE)
+    yield from machine_names(group.name if machines else "", [machine.name for machine in machines])
+
+
+def witness_role(cluster: Cluster) -> Group | None:
+    """The role that runs the file server of the witness, if its names show that."""
+    path = path_in(cluster.witness.name) if cluster.witness else ""
+    return next((group for group in cluster.groups if stands_on(path, _servers_in(group))), None)
 
 
 def machine_names(group: str, machines: Iterable[str]) -> Iterator[str]:

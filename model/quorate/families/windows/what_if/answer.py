@@ -8,6 +8,7 @@ from typing import Any
 
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.family import Loaded
+from quorate.checker.property_types import is_covered
 from quorate.checker.waits import Wait
 from quorate.errors import InputError
 from quorate.families.kit.steps import PAUSE, SLOW_REBOOT, UnknownStep
@@ -21,18 +22,21 @@ from quorate.families.windows.groups.forecast import prefers_same_site
 from quorate.families.windows.membership.claims.claimed_cluster import assumed_of_pool
 from quorate.families.windows.membership.script import INSTANT, Script
 from quorate.families.windows.membership.situation import Situation
-from quorate.families.windows.readers import Imported
-from quorate.families.windows.readers.unmodelled import NO_DEPENDENCIES
+from quorate.families.windows.property_types import PROPERTIES
+from quorate.families.windows.readers import Imported, Unmodelled
+from quorate.families.windows.readers.unmodelled import NO_DEPENDENCIES, UNREAD_LOGS
 from quorate.families.windows.recovery.losses import ASSUMED, DIVERGED, UNPROTECTED, Losses
 from quorate.families.windows.unmodelled import settings_about
 from quorate.families.windows.waits import NO_FORMULA, Regroup, Waits
 from quorate.families.windows.what_if.data import damage_of, data_answers
+from quorate.families.windows.what_if.failed_resources import left_failed, resource_failures
 from quorate.families.windows.what_if.further_failures import Failure
 from quorate.families.windows.what_if.moves import move_conditions, move_violations, with_moves
 from quorate.families.windows.what_if.outcomes import History, Moved, Outcomes, Running
 from quorate.families.windows.what_if.overlaps import Overlap, overlaps
 from quorate.families.windows.what_if.picture import picture
 from quorate.families.windows.what_if.roles import FORCED, Location, Roles
+from quorate.families.windows.what_if.witness_hosts import WitnessHost, combined, witness_hosts
 from quorate.report.text.what_if import (
     FinalStep,
     OutcomePicture,
@@ -88,12 +92,21 @@ def what_if(loaded: Loaded[Imported], texts: Sequence[str], *, now: bool) -> Wha
         raise InputError(str(error)) from None
 
 
-def _answer(loaded: Loaded[Imported], texts: Sequence[str], snapshot: Snapshot | None) -> WhatIf:
+def _answer(
+    loaded: Loaded[Imported],
+    texts: Sequence[str],
+    snapshot: Snapshot | None,
+    host: WitnessHost | None = None,
+) -> WhatIf:
     config = loaded.config
     steps = read_steps(texts, config.cluster, snapshot, links_of(config.cluster, config.exposure))
     script = Script(config.cluster, steps, snapshot)
+    if hosts := [*witness_hosts(config, script)]:
+        cases = [(h, _answer(replace(loaded, config=h.config), texts, snapshot, h)) for h in hosts]
+        return combined(WhatIf(loaded, texts), cases)
+    roles = {step.after.failed_role for step in steps if step.resource}
     for setting in config.unmodelled:
-        if setting.affects_membership:
+        if setting.affects_membership or any(_hides_dependents(setting, role) for role in roles):
             return WhatIf(loaded, texts, reason=escaped(setting.reason))
     if script.why_unknown is not None:
         return WhatIf(loaded, texts, reason=script.why_unknown)
@@ -103,8 +116,14 @@ def _answer(loaded: Loaded[Imported], texts: Sequence[str], snapshot: Snapshot |
             "once the cluster has settled, or leave out --now",
             loaded.source,
         )
-    is_final = any(isinstance(text, FinalStep) for text in texts)
-    return _Answer(loaded, script, Outcomes(script), is_final).whole(texts)
+    is_final = host is not None or any(isinstance(text, FinalStep) for text in texts)
+    return _Answer(loaded, script, Outcomes(script), is_final, host).whole(texts)
+
+
+def _hides_dependents(setting: Unmodelled, role: str) -> bool:
+    if setting.setting == UNREAD_LOGS or (setting.about and role not in setting.about):
+        return False
+    return not setting.claims or is_covered("online-needs-dependencies", setting.claims, PROPERTIES)
 
 
 def _snapshot(loaded: Loaded[Imported]) -> Snapshot:
@@ -124,6 +143,7 @@ class _Answer:
     outcomes: Outcomes
     is_final: bool = False
     """Whether to skip the search for the smallest further failure."""
+    host: WitnessHost | None = None
 
     def whole(self, texts: Sequence[str]) -> WhatIf:
         ends = self.outcomes.ends
@@ -211,7 +231,10 @@ class _Answer:
             yield "the killed process is any resource of the role, and its restart there may fail"
         if any(step.nodes and not step.may_restart for step in failures):
             yield "a role that is killed for good fails on that node until the node reboots"
-        if any(not step.nodes for step in failures):
+        if any(step.resource for step in failures):
+            yield "the resource keeps failing until its role leaves the node, but keeps its data"
+            yield "resources that do not depend on each other may stop and start in any order"
+        if any(not (step.nodes or step.resource) for step in failures):
             yield "any resource of the role fails, and keeps failing until the role leaves its node"
         if failures:
             unused = ", with no earlier failover" if self.script.now is None else ""
@@ -226,7 +249,10 @@ class _Answer:
 
     def _histories(self, running: Running) -> set[History]:
         ends = self.outcomes.ends[running]
-        return {self._with_moves[h] for key in ends for h in self.outcomes.histories[key]}
+        histories = {self._with_moves[h] for key in ends for h in self.outcomes.histories[key]}
+        if host := self.host:
+            return {replace(h, first_owners=((host.role, host.nodes),)) for h in histories}
+        return histories
 
     def _course(self) -> Iterator[str]:
         every = [h for running in self.outcomes.ends for h in self._histories(running)]
@@ -257,7 +283,9 @@ class _Answer:
         pause = " after an outage" if index in history.outages and before and after else ""
         if after and (role := self.script.steps[index].after.failed_role):
             recovery = "is restarted, and then failed over, as far as its settings allow"
-            if step.nodes:
+            if step.resource:
+                recovery = f"loses its resource {written(step.resource.name)} on its current node"
+            elif step.nodes:
                 recovery = "is restarted or failed over if it runs there, as its settings allow"
             return f"{written(role)} {recovery}; {self._runs(after)}"
         return self._runs(after) + pause
@@ -291,6 +319,8 @@ class _Answer:
         roles = self._placements[running]
         histories, pool = roles.histories, self.outcomes.volumes_online(running)
         example = [choice.answer for choice in self.outcomes.choices(ends[0])]
+        example += [self.host.clause] if self.host else []
+        failures, failed = [*resource_failures(roles)], left_failed(roles)
         votes = sorted({tally for seen in situations for tally in self._tallies(seen)})
         violations, brief = self._transients(running)
         faulty = self.script.faulty[-1]
@@ -319,6 +349,7 @@ class _Answer:
             and False in pool
             and f"at least one volume {'may be' if True in pool else 'is'} offline",
             **(self._roles(locations) if running else {}),
+            "Can stay failed": enumerated([*map(written, failed)]),
             "No automatic failover": enumerated(pinned),
             "Next step": self._advice_on_votes(histories, locations),
             "Briefly": "; ".join(brief),
@@ -344,6 +375,8 @@ class _Answer:
                 }
                 for name, location in locations.items()
             ],
+            "resource_failures": [failure.to_json() for failure in failures],
+            "failed_resources": failed,
             "next_failures": [
                 {
                     "nodes": names.ordered(f.nodes),
@@ -357,12 +390,15 @@ class _Answer:
         return WhatIfOutcome(
             [*map(names.ordered, names.by_order(running))],
             self._summary(running, locations),
-            [(label, str(text)) for label, text in details.items() if text],
+            [
+                *(detail for failure in failures for detail in failure.details()),
+                *((label, str(text)) for label, text in details.items() if text),
+            ],
             data,
             OutcomePicture(partial(picture, self.outcomes, roles)),
             [self._service(name, location) for name, location in locations.items()],
             violations=[*violations, *move_violations(self.script, histories)],
-            is_degraded=False in pool or bool(faulty.lost_arrays),
+            is_degraded=False in pool or bool(faulty.lost_arrays or failed),
             wait=self._wait(running, locations),
             losses=(losses or self._losses.without_stores) if self.script.steps else {},
             has_storage=_known(pool) if False in pool else True,

@@ -62,6 +62,8 @@ class History:
     effective: frozenset[int] = frozenset()
     outages: frozenset[int] = frozenset()
     moves: tuple[Moved, ...] = ()
+    first_owners: tuple[tuple[str, tuple[str, ...]], ...] = ()
+    """The roles that are known to start on one of certain nodes."""
 
     @property
     def sources(self) -> Mapping[str, str | None]:

@@ -7,7 +7,7 @@ from itertools import combinations, product
 from math import inf, prod
 from typing import TypeAlias
 
-from quorate.families.windows.config import Group, ResourceKind
+from quorate.families.windows.config import Cluster, Group, Resource, ResourceKind
 from quorate.families.windows.config.replicas import primary_instance
 from quorate.families.windows.config.steps import ScriptStep, StepKind
 from quorate.families.windows.groups.forecast import (
@@ -16,6 +16,7 @@ from quorate.families.windows.groups.forecast import (
     RoleState,
     Status,
     failures,
+    online_resources,
 )
 from quorate.families.windows.groups.start import beginnings
 from quorate.families.windows.membership.script import Script
@@ -106,7 +107,7 @@ class RoleSteps:
             nodes = {usual}
         # An export does not say how much of the failover threshold is used up.
         takeovers = 0 if now is None else inf
-        for node in nodes:
+        for node in dict(self.history.first_owners).get(group.name, nodes):
             instance = self._instance(group) if group.possible_owners((node,)) else ""
             yield RoleState(node, status, takeovers=takeovers, instance=instance)
 
@@ -187,18 +188,22 @@ class RoleSteps:
         ):
             yield state
         elif state.node not in kept:
-            yield state._replace(status=Status.LOST if kept and number else Status.UNOWNED)
+            status = Status.LOST if kept and number else Status.UNOWNED
+            yield state._replace(status=status, failed=frozenset())
             if kind in {StepKind.SHUTDOWN, StepKind.STOP}:
                 yield state._replace(is_draining=True)
         elif kind is StepKind.DRAIN:
             yield state._replace(is_draining=True)
         elif step and kind and step.after.failed_role == group.name:
-            yield from _failed(group, state, step)
+            if step.resource:
+                yield from _without(self.script.cluster, group, state, step.resource)
+            else:
+                yield from _failed(group, state._replace(failed=frozenset()), step)
         else:
             yield state
             if new and group.automatic_failover_set and state.node in self.stale(group, number - 1):
                 # A stale replica may not be online, so a node that comes back may take the role.
-                yield state._replace(status=Status.UNOWNED)
+                yield state._replace(status=Status.UNOWNED, failed=frozenset())
 
     def _recalled(
         self, group: Group, state: RoleState, number: int, new: frozenset[str]
@@ -227,6 +232,23 @@ def _moving(group: Group, state: RoleState, moved: Moved) -> Iterator[RoleState]
     for node in moved.targets - {state.node} or moved.targets:
         is_pinned = moved.suspends or not group.possible_owners((node,))
         yield state._replace(moving_to=node, is_pinned=is_pinned)
+
+
+def _without(
+    cluster: Cluster, group: Group, state: RoleState, resource: Resource
+) -> Iterator[RoleState]:
+    """Yield the states after one resource has used up its restarts (rule R6)."""
+    if resource.name not in online_resources(cluster, group, state):
+        yield state
+        return
+    if state.failed or state.status in {Status.ONLINE, Status.STRANDED}:
+        state = state._replace(failed=state.failed | {resource.name})
+    else:
+        yield state  # Some resources are down already, and this may be one of them.
+    if resource.restart.moves_group:
+        yield state._replace(status=Status.FAILING)
+    else:
+        yield state._replace(status=Status.FAILED) if state.status is Status.ONLINE else state
 
 
 def _failed(group: Group, state: RoleState, step: ScriptStep) -> Iterator[RoleState]:
