@@ -44,6 +44,7 @@ from quorate.families.windows.counting.wiring import Component
 from quorate.families.windows.membership.claims.roles import is_exempt_from, is_in_manual_site
 from quorate.families.windows.membership.claims.survival import may_go_on_cut_off
 from quorate.families.windows.readers import Imported
+from quorate.families.windows.recovery.forced_failover import Side
 from quorate.families.windows.recovery.losses import DIVERGED, UNPROTECTED, Losses, unflushed_losses
 from quorate.families.windows.unmodelled import settings_about
 from quorate.families.windows.waits import NO_FORMULA, Regroup, Waits
@@ -190,6 +191,9 @@ class Takeovers:
         losses = {**self._losses.of_all(fault.damage)}
         conditions = [*self._losses.conditions(fault.damage)]
         for outcome in dict.fromkeys(self._outcomes(fault)):
+            if self._losses.depends_on_side:
+                on_side = self._losses.of_all(fault.damage, self._side(fault, outcome))
+                losses = {name: DataAnswer.worst([losses[name], on_side[name]]) for name in losses}
             if not outcome.members:
                 outages.append("")
                 continue
@@ -299,6 +303,14 @@ class Takeovers:
         if members == fault.cut_off:
             return disconnected_by_partition(self._cluster, members)
         return disconnected_by_links(self._cluster, self._config.exposure, fault.lost_links)
+
+    def _side(self, fault: _Fault, outcome: Outcome) -> Side:
+        """If no cluster runs, an operator can force quorum on any node that is up."""
+        if outcome.members:
+            return Side(outcome.members, self._disconnected(fault, outcome.members))
+        off = {fault.part} if fault.kind == "shutdown" else fault.damage.nodes
+        apart = disconnected_by_links(self._cluster, self._config.exposure, fault.lost_links)
+        return Side(frozenset(self._cluster.node_names) - off, apart)
 
     def _down(self, fault: _Fault, outcome: Outcome) -> Mapping[str, _Roles]:
         """Return the roles that may stay offline, including those that wait for such a role."""

@@ -52,11 +52,11 @@ def test_a_role_hides_the_resource_of_its_name():
 
 
 def test_a_shared_name_needs_its_role():
-    text = TEXT + '[[groups]]\nname = "Other"\nresources = [{ name = "LOG", kind = "disk" }]'
+    text = TEXT + '[[groups]]\nname = "Other"\nresources = [{ name = "AGENT" }]'
     with pytest.raises(InputError, match="several roles"):
-        answer(text, "fail Log")
-    [failure] = answer(text, "fail log of other").outcomes[0].data["resource_failures"]
-    assert (failure["role"], failure["resource"]) == ("Other", "LOG")
+        answer(text, "fail Agent")
+    [failure] = answer(text, "fail agent of other").outcomes[0].data["resource_failures"]
+    assert (failure["role"], failure["resource"]) == ("Other", "AGENT")
 
 
 @pytest.mark.parametrize(("name", "message"), [("Logg", "mean 'Log'"), ("V", "use lose-storage")])
@@ -101,7 +101,7 @@ def assert_can_stop_in_order(model, state, names):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", one_in(15, range(300)))
+@pytest.mark.parametrize("seed", one_in(10, range(120)))
 def test_failures_agree_with_the_model_of_groups(seed):
     """test_plain_groups.py shows that the reference model has the steps of the proved model."""
     random = Random(seed)

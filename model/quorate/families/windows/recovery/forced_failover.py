@@ -6,13 +6,14 @@ from typing import NamedTuple
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.config.copies import Copy, Damage, Store, lag_of
+from quorate.families.windows.config.reach import SitePairs
 
 
 class Side(NamedTuple):
-    """The `nodes` on which a role would be recovered, and the sites that have lost their links."""
+    """The `nodes` on which a role would be recovered, and the sites that cannot communicate."""
 
     nodes: frozenset[str]
-    disconnected: Collection[frozenset[str | None]] = ()
+    disconnected: SitePairs = frozenset()
 
 
 def forced_loss(

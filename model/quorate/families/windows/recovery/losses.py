@@ -78,6 +78,11 @@ class Losses:
         doubt = next(self._doubts(name, answer), "") if damage != Damage() else ""
         return DataAnswer(DataLoss.UNKNOWN, doubt) if doubt else answer
 
+    @property
+    def depends_on_side(self) -> bool:
+        """Whether an answer can depend on which of the surviving nodes keep running."""
+        return bool(self._manual_owners)
+
     def with_consistency(self, name: str, lag: DataAnswer) -> DataAnswer:
         """More than recent writes is at stake if only a part of the data lags (rule SR3)."""
         notes = (doubt.note for doubt in self.loaded.doubts if doubt.prevents_proof)

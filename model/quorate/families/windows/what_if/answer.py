@@ -284,7 +284,7 @@ class _Answer:
         if after and (role := self.script.steps[index].after.failed_role):
             recovery = "is restarted, and then failed over, as far as its settings allow"
             if step.resource:
-                recovery = f"loses its resource {written(step.resource.name)} on its current node"
+                recovery = f"loses {written(step.resource.name)}, if that resource is online"
             elif step.nodes:
                 recovery = "is restarted or failed over if it runs there, as its settings allow"
             return f"{written(role)} {recovery}; {self._runs(after)}"

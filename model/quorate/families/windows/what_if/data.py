@@ -22,7 +22,7 @@ def data_answers(losses: Losses, roles: Roles) -> Mapping[str, DataAnswer]:
     end = script.faulty[-1]
     # If no cluster runs, an operator can force quorum on any node that is up.
     nodes = frozenset[str]().union(*roles.running) or frozenset(script.cluster.node_names) - end.off
-    side = Side(nodes, end.apart)
+    side = Side(nodes, roles.across_partition(nodes) | end.apart if roles.running else end.apart)
 
     def answers(name: str) -> Iterator[DataAnswer]:
         groups = script.cluster.groups_named([name])

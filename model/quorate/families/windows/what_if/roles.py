@@ -22,7 +22,12 @@ from quorate.families.windows.config.steps import (
     StepKind,
     stranding_nodes,
 )
-from quorate.families.windows.groups.forecast import RoleState, Status, related_groups
+from quorate.families.windows.groups.forecast import (
+    RoleState,
+    Status,
+    related_groups,
+    status_for_clients,
+)
 from quorate.families.windows.membership.script import Script
 from quorate.families.windows.what_if.outcomes import History, Running
 from quorate.families.windows.what_if.role_steps import RoleSteps
@@ -120,6 +125,13 @@ class Roles:
         idle = {Status.UNOWNED, Status.HELD, Status.MANUAL}
         return frozenset(state.node for state in states if state.status not in idle)
 
+    def states_after(self, group: Group, steps: int) -> Iterator[RoleState]:
+        """Yield the states in which the role has an owner after the first `steps` steps."""
+        for history in self.histories:
+            course = self._course(group, history)
+            for members in history.running[steps]:
+                yield from (s for s in course.states(group, steps, members) if s.is_owned)
+
     def has_restarted(self, group: Group) -> bool:
         return any(s.has_restarted for nodes in self.running for s in self._states(group, nodes))
 
@@ -187,7 +199,11 @@ class Roles:
         each = [self._states(group, nodes) for nodes in able]
         owners = (frozenset(s.node for s in states if s.is_owned) for states in each)
         places = frozenset(filter(None, owners))
-        statuses = {s.status if s.is_owned else Status.CROWDED for states in each for s in states}
+        statuses = {
+            status_for_clients(self.script.cluster, group, s) if s.is_owned else Status.CROWDED
+            for states in each
+            for s in states
+        }
         if statuses == {Status.ONLINE}:
             return Location(places, True)
         status = next(s for s in Status if s in statuses - {Status.ONLINE})
@@ -290,13 +306,13 @@ class Roles:
             return "the links to its storage are down", True
         if any((row.name, site) in damage.arrays for row in storage for site in row.sites):
             return "one copy of its storage has failed, and the other has to take over", False
-        disconnected = self._across_partition(members) | faulty.apart
+        disconnected = self.across_partition(members) | faulty.apart
         if is_unreachable(storage, disconnected):
             return "its storage is on the other side of the network partition", False
         needs = storage_needs(cluster, storage, tuple(owners), damage, disconnected)
         return _DISK_FAILOVER if any(need.reason is NeedKind.DISK for need in needs) else "", False
 
-    def _across_partition(self, members: frozenset[str]) -> SitePairs:
+    def across_partition(self, members: frozenset[str]) -> SitePairs:
         """The isolation of another node does not cut the members off from that node's site."""
         cluster, steps, faulty = self.script.cluster, self.script.steps, self.script.faulty[-1]
         splits = [step.sides for step in steps if step.kind is StepKind.SPLIT]
