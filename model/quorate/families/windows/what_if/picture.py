@@ -77,7 +77,7 @@ def picture(outcomes: Outcomes, placement: Roles, answer: WhatIf, index: int) ->
         title = f"The cluster is up after {'a possible' if False in outages else 'an'} outage"
     if not running:
         subject = f"{trigger(run)}, the" if run.start.partitions else "The"
-        title = f"{subject} cluster {'can go' if len(outcomes.ends) > 1 else 'goes'} down"
+        title = f"{subject} cluster {'goes' if answer.certain else 'can go'} down"
     elif len(running) > 1:
         title = split_title(run, end)
     elif harms:
@@ -87,8 +87,8 @@ def picture(outcomes: Outcomes, placement: Roles, answer: WhatIf, index: int) ->
         notes.append(
             "Dynamic quorum adjusts the total of the votes, but only on a side with quorum."
         )
-    if len(outcomes.ends) > 1:
-        example = enumerated([choice.answer for choice in outcomes.choices(last)])
+    if not answer.certain:
+        example = enumerated(answer.outcomes[index].data["example"])
         notes.append(f"This is one possible outcome{example and ', for example if '}{example}.")
     title, why, footnotes = qualified(answer, index, title, why, notes)
     headline = Headline(title, why, notes=footnotes, is_harmful=len(running) != 1 or bool(harms))
