@@ -70,6 +70,11 @@ class Estimate:
             takeovers += (one for one in further if one.step == kind or one.step not in manual)
         return takeovers
 
+    @cached_property
+    def of_every_fault(self) -> list[Takeover]:
+        """The answers for all single faults, whether required or not."""
+        return takeovers_of(self.loaded, required_only=False)
+
     def _required_kinds(self) -> set[str]:
         """Return the kinds of steps in the requirements, so that no objective can overlook one."""
         claims = Selection.of(self.loaded).claims()
@@ -234,6 +239,8 @@ class Estimate:
 def _outage(takeover: Takeover) -> str:
     if takeover.recovery is Recovery.MANUAL:
         return f"If {takeover.clause}, the recovery is manual"
+    if takeover.is_split_brain:
+        return f"If {takeover.clause}, the cluster may have a split brain"
     return f"If {takeover.clause}, {takeover.stranded} may be down until an operator intervenes"
 
 

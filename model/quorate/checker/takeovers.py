@@ -7,9 +7,8 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
-from quorate.checker.waits import Wait, duration
+from quorate.checker.waits import Wait, duration, stranded
 from quorate.errors import InputError, Place
-from quorate.text import LISTED, abridged, enumerated, written
 
 FaultKind: TypeAlias = Literal[
     "crash",
@@ -57,6 +56,8 @@ class Takeover:
     outages: tuple[str, ...] = ()
     losses: Mapping[str, DataAnswer] = field(default_factory=dict)
     conditions: tuple[str, ...] = ()
+    is_split_brain: bool = False
+    """Whether the cluster is among the `outages` only because several partitions may run."""
 
     @classmethod
     def of_step(cls, step: str, why_unknown: str = "") -> "Takeover":
@@ -73,19 +74,19 @@ class Takeover:
     @property
     def stranded(self) -> str:
         """The `outages` as the subject of a sentence."""
-        services = enumerated(abridged([*map(written, self.outages)], LISTED))
-        return "the cluster" if "" in self.outages else services
+        return stranded(self.outages)
 
     @property
     def data(self) -> DataAnswer:
         return DataAnswer.worst(self.losses.values())
 
     def to_json(self) -> dict[str, Any]:
+        wait = self.wait.including(self.outages)
         return {
             "fault": self.step,
             "recovery": self.recovery.value,
             "needs_operator": bool(self.outages),
-            "wait": None if self.outages and not self.wait.parts else self.wait.to_json(),
+            "wait": None if self.outages and not wait.parts else wait.to_json(),
             "data": self.data.to_json(),
             "conditions": [*self.conditions],
         }

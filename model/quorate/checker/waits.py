@@ -4,13 +4,13 @@ The models have no clocks. A wait is the sum of the timers along the path that a
 the assumption that the first attempt succeeds. It is an estimate, and is never called proved.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from math import ceil, floor
 from typing import Any
 
 from quorate.errors import Place
-from quorate.text import escaped
+from quorate.text import LISTED, abridged, enumerated, escaped, written
 
 _MOST_IN_SECONDS = 240
 
@@ -35,6 +35,12 @@ def time_range(least: float, most: float) -> str:
     if low == high or not least:
         return high if low == high else f"up to {high}"
     return f"{low.removesuffix(' s') if ceil(most) < _MOST_IN_SECONDS else low} to {high}"
+
+
+def stranded(outages: Sequence[str]) -> str:
+    """Name the services that stay down, where "" stands for the whole cluster."""
+    services = enumerated(abridged([*map(written, outages)], LISTED))
+    return "the cluster" if "" in outages else services
 
 
 @dataclass(frozen=True)
@@ -111,6 +117,12 @@ class Wait:
             tuple(part for wait in waits for part in wait.clients),
             round(sum(wait.least for wait in waits), 6),
         )
+
+    def including(self, outages: Sequence[str]) -> "Wait":
+        """Extend the wait to the services that stay down, whose wait has no upper end."""
+        if not outages:
+            return self
+        return replace(self, unknown=f"{stranded(outages)} may need an operator")
 
     @property
     def least(self) -> float:

@@ -2,8 +2,11 @@
 
 import pytest
 
+from quorate.checker.objectives import Estimate
+from quorate.checker.results import Mark
+from quorate.checker.waits import Wait
 from tests.families.corosync.editing import conf, device
-from tests.families.corosync.waiting import load, span, unusual
+from tests.families.corosync.waiting import load, unusual
 
 
 @pytest.mark.parametrize(
@@ -22,8 +25,20 @@ from tests.families.corosync.waiting import load, span, unusual
     ],
     ids=range(6),
 )
-def test_the_wait(tmp_path, text, step, expected):
-    assert span(load(tmp_path, {"corosync.conf": text}), step) == expected
+def test_the_time_to_a_new_membership(tmp_path, text, step, expected):
+    loaded = load(tmp_path, {"corosync.conf": text})
+    wait = Wait.either(
+        outcome.wait for outcome in loaded.family.what_if(loaded, [step], now=False).outcomes
+    )
+    assert (wait.least, wait.most) == (expected or (0, 0))
+    assert bool(wait.unknown) == (expected != (0, 0))
+
+
+def test_corosync_alone_has_no_takeover_time(tmp_path):
+    estimate = Estimate(load(tmp_path, {"corosync.conf": conf(3)}))
+    assert {one.to_json()["wait"]["most_seconds"] for one in estimate.takeovers} == {None}
+    assert "new membership" in estimate.summary
+    assert estimate.marked(Mark.UNKNOWN) == ["takeover-objective"]
 
 
 @pytest.mark.parametrize(("token", "settings"), [(3000000, ["totem.token"]), (30000, [])])

@@ -8,6 +8,7 @@ from datetime import datetime
 from math import remainder
 
 import quorate
+from quorate.families.corosync.waits import ONLY_MEMBERSHIP
 from tests.oracles.database_files import on_disk
 
 
@@ -50,7 +51,9 @@ class Scenario:
         """Return the distinct waits of the outcomes that `what-if` finds in the files."""
         with on_disk(self.files) as folder:
             waits = [outcome.wait for outcome in quorate.what_if(folder, self.step).outcomes]
-        return sorted({(wait.least, wait.most) for wait in waits if wait and not wait.unknown})
+        # The trials of corosync alone measure the time to a new membership.
+        known = (wait for wait in waits if wait and wait.unknown in {"", ONLY_MEMBERSHIP})
+        return sorted({(wait.least, wait.most) for wait in known})
 
 
 class Stopwatch:

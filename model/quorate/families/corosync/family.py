@@ -34,7 +34,7 @@ from quorate.families.corosync.readers.files import files_in, read_cluster
 from quorate.families.corosync.recognition import CorosyncFiles
 from quorate.families.corosync.settings import export_program
 from quorate.families.corosync.timers import TIMERS, timer_values
-from quorate.families.corosync.waits import MembershipChange, keeps_quorum_without, membership_wait
+from quorate.families.corosync.waits import MembershipChange, keeps_quorum_without, takeover_wait
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.kit.fix_places import best_place
 from quorate.families.kit.supplement import Table
@@ -251,7 +251,7 @@ class Corosync(CorosyncFiles, QuorumFamily[Cluster]):
     def certain_takeover(self, config: Cluster, takeover: Takeover, node: str) -> Takeover:
         return replace(
             takeover,
-            wait=membership_wait(config, MembershipChange(takeover.kind, frozenset({node}))),
+            wait=takeover_wait(config, MembershipChange(takeover.kind, frozenset({node}))),
         )
 
     def objective_edits(self, config: Cluster) -> Iterable[tuple[Edit[Cluster], str]]:

@@ -1,7 +1,7 @@
 """How long corosync waits before it forms a membership without a lost node."""
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from quorate.checker.waits import Part, Wait
 from quorate.families.corosync.config import Cluster
@@ -11,6 +11,7 @@ from quorate.families.kit.steps import AtOnce, count_past
 from quorate.families.kit.takeovers import NO_TIMERS, FromAnyStart
 
 NO_TOKEN = Wait(unknown="the files lack corosync.conf, which sets the token timeout")
+ONLY_MEMBERSHIP = "corosync.conf alone gives only the time to a new membership"
 
 _PLANNED = {"shutdown", "stop", "standby", "maintenance"}
 _SUDDEN = {"crash", "isolate", "freeze", "split", "lose-site", "lose-link", "lose-witness"}
@@ -64,6 +65,12 @@ def keeps_quorum_without(cluster: Cluster, name: str) -> bool:
     is_lms = cluster.device and cluster.device.algorithm != "ffsplit"
     is_unusual = cluster.is_two_node or is_lms or cluster.unmodelled or not cluster.has_provider
     return not is_unusual and votes >= cluster.quorum
+
+
+def takeover_wait(cluster: Cluster, change: MembershipChange) -> Wait:
+    """Pacemaker or Proxmox VE would go on to fence the lost nodes, which can take far longer."""
+    wait = membership_wait(cluster, change)
+    return replace(wait, unknown=wait.unknown or ONLY_MEMBERSHIP) if wait.parts else wait
 
 
 def membership_wait(cluster: Cluster, change: MembershipChange) -> Wait:

@@ -137,15 +137,16 @@ def answered(takeover: Takeover, answer: WhatIf) -> Takeover:
     waits, losses = [], dict[str, DataAnswer]()
     outages: list[str] = []
     for outcome in answer.outcomes:
-        is_cut_off = all(node in answer.isolated for side in outcome.running for node in side)
-        outages += ("",) if is_cut_off else outcome.outages
-        if not is_cut_off and "" not in outcome.outages:
+        outages += outcome.outages
+        if "" not in outcome.outages:
             waits.append(outcome.wait or NO_TIMERS)
             waits += (Wait(unknown=service.doubt) for service in outcome.services if service.doubt)
         for name, loss in (outcome.losses or NO_DATA).items():
             losses[name] = DataAnswer.worst([losses.get(name, loss), loss])
+    fatal = [outcome for outcome in answer.outcomes if "" in outcome.outages]
     return replace(
         takeover,
+        is_split_brain=bool(fatal) and all(len(outcome.running) > 1 for outcome in fatal),
         wait=Wait.either(waits),
         outages=tuple(dict.fromkeys(outages)),
         losses=losses,

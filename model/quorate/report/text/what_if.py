@@ -80,9 +80,11 @@ class WhatIfOutcome:
 
     def to_json(self) -> dict[str, Any]:
         found = {"violations": [v.to_json() for v in self.violations]} if self.violations else {}
+        wait = self.wait and (Wait() if "" in self.outages else self.wait).including(self.outages)
         return {
             "running": [*map(list, self.running)],
-            "wait": self.wait and self.wait.to_json(),
+            "needs_operator": bool(self.outages),
+            "wait": wait and wait.to_json(),
             "data": DataAnswer.worst(self.losses.values()).to_json() if self.losses else None,
             **self.data,
             **found,
@@ -103,11 +105,16 @@ class WhatIfOutcome:
     """The wait of the services that run again, if the steps are one fault in a healthy cluster."""
     losses: Mapping[str, DataAnswer] = field(default_factory=dict)
     """What each service with data loses, or under "" what all of them lose."""
+    is_cut_off: bool = False
+    """Whether only isolated nodes run, which clients cannot reach. `WhatIf` sets this."""
 
     @property
     def outages(self) -> tuple[str, ...]:
         """The services that may need an operator, or "" if the whole cluster does."""
-        if not self.running or (self.running[1:] and not self.tolerates_split):
+        is_split = self.running[1:] and not self.tolerates_split
+        # A file need not list the roles that use its pool.
+        lacks_storage = not (self.has_storage or self.services)
+        if not self.running or self.is_cut_off or is_split or lacks_storage:
             return ("",)
         return tuple(s.name for s in self.services if s.must_recover and not (s.runs or s.doubt))
 
@@ -116,7 +123,8 @@ class WhatIfOutcome:
         if self.wait and self.outages and ("" in self.outages or not self.wait.parts):
             yield "Wait: until the fault is repaired or an operator intervenes"
         elif self.wait:
-            proviso = ", except for what needs an operator" if self.outages else ""
+            is_partial = self.outages or any(service.runs is False for service in self.services)
+            proviso = ", except for what needs an operator" if is_partial else ""
             yield f"Wait: {self.wait.text}{proviso}"
             yield from (f"  {line}" for line in self.wait.part_lines())
         for services, text in in_words(self.losses):
@@ -146,13 +154,19 @@ class WhatIf:
     diagram: Diagram | None = None
 
     def __post_init__(self) -> None:
+        if self.outcomes:
+            outcomes = [self._linked(outcome, index) for index, outcome in enumerate(self.outcomes)]
+            object.__setattr__(self, "outcomes", outcomes)
+
+    def _linked(self, outcome: WhatIfOutcome, index: int) -> WhatIfOutcome:
+        """Return the outcome with what it needs to know about the whole answer."""
+        running = {node for side in outcome.running for node in side}
+        if running and running.issubset(self.isolated):
+            outcome = replace(outcome, is_cut_off=True)
         # Conditions are added to copies of an answer, and the diagrams must show them all.
-        outcomes = [*self.outcomes]
-        for index, outcome in enumerate(outcomes):
-            if isinstance(outcome.picture, OutcomePicture):
-                picture = OutcomePicture(outcome.picture.draw, self, index)
-                outcomes[index] = replace(outcome, picture=picture)
-                object.__setattr__(self, "outcomes", outcomes)
+        if isinstance(outcome.picture, OutcomePicture):
+            outcome = replace(outcome, picture=OutcomePicture(outcome.picture.draw, self, index))
+        return outcome
 
     @property
     def errors(self) -> list[InputError]:
@@ -244,7 +258,7 @@ class WhatIf:
             return "SPLIT BRAIN" if outcome.running else "DOWN"
         if outcome.violations:
             return "UNSAFE"
-        if all(node in self.isolated for node in outcome.running[0]):
+        if outcome.is_cut_off:
             return "UNREACHABLE"
         if False in runs or outcome.is_degraded:
             return "DEGRADED"
@@ -273,7 +287,10 @@ def what_if_schema() -> dict[str, Any]:
     running = {"running": {"type": "array", "items": texts}}
     parts = {"kind": {"type": "string"}, "text": {"type": "string"}, "nodes": texts}
     violation = {"type": "object", "required": [*parts], "properties": parts}
-    optional = {"violations": {"type": "array", "items": violation}}
+    optional = {
+        "violations": {"type": "array", "items": violation},
+        "needs_operator": {"type": "boolean"},
+    }
     outcome = {"type": "object", "required": [*running], "properties": {**running, **optional}}
     keys = {
         "cluster": {"type": "string"},

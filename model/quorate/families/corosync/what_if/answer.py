@@ -19,7 +19,7 @@ from quorate.families.corosync.explanation import (
     vote_counts,
 )
 from quorate.families.corosync.model import MOST_STATES, Simulation, TooManyStates, standings
-from quorate.families.corosync.waits import membership_change, membership_wait
+from quorate.families.corosync.waits import membership_change, takeover_wait
 from quorate.families.corosync.what_if.course import QuorumCourse
 from quorate.families.corosync.what_if.partial import (
     View,
@@ -125,7 +125,7 @@ def _answer(
     for course in courses:
         outcome = _outcome(cluster, course, texts, titles)
         if change := membership_change(cluster, texts, kinds, last, outcome.running):
-            outcome = replace(outcome, wait=membership_wait(cluster, change), losses=NO_DATA)
+            outcome = replace(outcome, wait=takeover_wait(cluster, change), losses=NO_DATA)
         outcomes.setdefault((repr(outcome.running), outcome.summary, course.violations), outcome)
     return WhatIf(
         loaded,
