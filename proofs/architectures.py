@@ -16,7 +16,7 @@ FILES = (
     EXAMPLES / "availability-group-dr.toml",
     EXAMPLES / "hyper-v.toml",
     EXAMPLES / "campus-cluster.toml",
-    *sorted((Path(__file__).parent / "architectures").glob("*.toml")),
+    *sorted((Path(__file__).parent / "architectures").iterdir()),
 )
 
 # The other claim files already try the mutants and the properties that hold for every cluster.

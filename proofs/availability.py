@@ -2,20 +2,21 @@
 
 from pathlib import Path
 
+from quorate.checker.claim import named
 from quorate.families.windows.groups.claims.catalogue import claims_about_groups
 from quorate.families.windows.readers import read_clusters
 
-NAMES = {
+NAMES = (
     "comes-back-after-crash",
     "comes-back-after-failure",
     "not-left-failed",
     "can-be-drained",
     "never-together",
-}
+)
 
-CLAIMS = tuple(
+OF_GROUPS = (
     claim
     for imported in read_clusters(Path(__file__).parent / "clusters")
     for claim in claims_about_groups(imported.cluster)
-    if claim.name.partition("(")[0] in NAMES
 )
+CLAIMS = named(OF_GROUPS, *NAMES)

@@ -6,10 +6,12 @@ protected. The intranet has only a name and an address below its pages, and the 
 not depend on its disk, so both are refuted. Addresses and names are in unnoticed.py.
 """
 
+from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, named
+from quorate.families.windows.config import Cluster
 from quorate.families.windows.groups import Mutant
 from quorate.families.windows.groups.claims.catalogue import (
     claims_about_groups,
@@ -31,18 +33,16 @@ def expected(claim: Claim) -> Claim:
     return claim
 
 
+def dual_activity(clusters: Iterable[Cluster]) -> tuple[Claim, ...]:
+    claims = (claim for cluster in clusters for claim in claims_about_groups(cluster))
+    return named(claims, "no-dual-activity")
+
+
+FENCED = dual_activity(replace(cluster, fencing=True) for cluster in CLUSTERS)
+
 CLAIMS = (
-    *(
-        expected(claim)
-        for cluster in CLUSTERS
-        for claim in claims_about_groups(cluster)
-        if claim.name == "no-dual-activity"
-    ),
+    *map(expected, dual_activity(CLUSTERS)),
     *(dual_activity_unreserved(cluster, cluster.groups[0]) for cluster in CLUSTERS),
-    *(
-        claim.with_mutants(Mutant.DOES_NOT_FENCE) if claim.about == "Intranet" else claim
-        for cluster in CLUSTERS
-        for claim in claims_about_groups(replace(cluster, fencing=True))
-        if claim.name == "no-dual-activity" and claim.about in UNPROTECTED
-    ),
+    *named(FENCED, "Ledger"),
+    *(claim.with_mutants(Mutant.DOES_NOT_FENCE) for claim in named(FENCED, "Intranet")),
 )

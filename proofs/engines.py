@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from types import SimpleNamespace
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, named
 from quorate.checker.model import Model, Scenario, Subject
 from quorate.families.windows.claims import claims_about
 from quorate.families.windows.config import Cluster, Node, NodeMajority, WindowsVersion
@@ -46,7 +46,7 @@ def without_lemmas(claim: Claim) -> Claim:
 
 def claim_of(name: str, file: str) -> Claim:
     imported = read_cluster(Path(__file__).parent / file)
-    return next(c for c in claims_about(imported.cluster, imported.requirements) if c.name == name)
+    return named(claims_about(imported.cluster, imported.requirements), name)[0]
 
 
 NODES = tuple(map(Node, "ABCDE"))

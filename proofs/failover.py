@@ -2,10 +2,11 @@
 
 from pathlib import Path
 
+from quorate.checker.claim import named
 from quorate.families.windows.groups.claims.catalogue import claims_about_groups
 from quorate.families.windows.readers import read_clusters
 
-NAMES = {
+NAMES = (
     "right-owner",
     "threshold-respected",
     "no-ping-pong",
@@ -20,11 +21,11 @@ NAMES = {
     "returns-remembered",
     "next-owner",
     "moves-arrive",
-}
+)
 
-CLAIMS = tuple(
+OF_GROUPS = (
     claim
     for imported in read_clusters(Path(__file__).parent / "clusters")
     for claim in claims_about_groups(imported.cluster)
-    if claim.name in NAMES
 )
+CLAIMS = named(OF_GROUPS, *NAMES)

@@ -6,7 +6,7 @@ That is a property of the claim, not of a cluster, so each is asked about one gr
 
 from pathlib import Path
 
-from quorate.checker.claim import Claim
+from quorate.checker.claim import Claim, named
 from quorate.families.windows.groups.claims.catalogue import unfair
 from quorate.families.windows.readers import read_cluster
 
@@ -22,7 +22,7 @@ SHOWN = (
 def claim_of(name: str, file: str) -> Claim:
     """The claim with this name about the first group of the cluster."""
     cluster = read_cluster(Path(__file__).parent / "clusters" / f"{file}.toml").cluster
-    return next(claim for claim in unfair(cluster, cluster.groups[0]) if claim.name == name)
+    return named(unfair(cluster, cluster.groups[0]), name)[0]
 
 
 CLAIMS = tuple(claim_of(name, file) for name, file in SHOWN)

@@ -3,9 +3,10 @@
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Expectation
+from quorate.checker.claim import Expectation, named
 from quorate.families import pacemaker
 from quorate.families.pacemaker.family import Pacemaker
+from quorate.families.pacemaker.scenarios import PacemakerScenario
 
 HERE = Path(__file__).parent / "pacemaker"
 FAMILY = Pacemaker()
@@ -22,14 +23,13 @@ REFUTED = {
 CLAIMS = (
     *(
         claim
-        for claim in FAMILY.claims(SOUND)
+        for claim in named(FAMILY.claims(SOUND), "", "nfs")
         # votequorum.py has the claims about quorum.
-        if getattr(claim.scenario, "family", "") == FAMILY.name and claim.about in {"", "nfs"}
+        if isinstance(claim.scenario, PacemakerScenario)
     ),
     *(
         replace(claim, expectation=Expectation.REFUTED, mutants=())
         for file, names in REFUTED.items()
-        for claim in FAMILY.claims(FAMILY.read(HERE / file, None).config)
-        if claim.name in names
+        for claim in named(FAMILY.claims(FAMILY.read(HERE / file, None).config), *names)
     ),
 )

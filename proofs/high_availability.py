@@ -4,7 +4,7 @@ about their votes."""
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Expectation
+from quorate.checker.claim import Expectation, named
 from quorate.families.proxmox.family import Proxmox
 
 HOLDS, REFUTED = Expectation.HOLDS, Expectation.REFUTED
@@ -15,11 +15,12 @@ ASKED = {
     "pair-with-two-node": {"no-dual-activity": REFUTED},
 }
 
+HERE = Path(__file__).parent / "proxmox"
 FAMILY = Proxmox()
 CLAIMS = tuple(
     claim if expected[claim.name] is HOLDS else replace(claim, expectation=REFUTED, mutants=())
     for name, expected in ASKED.items()
-    for claim in FAMILY.claims(FAMILY.read(Path(__file__).parent / "proxmox" / name, None).config)
+    for claim in named(FAMILY.claims(FAMILY.read(HERE / name, None).config), *expected)
     # The second guest differs from the first only in names.
-    if claim.name in expected and claim.about != "vm:102"
+    if claim.about != "vm:102"
 )

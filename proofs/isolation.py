@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, named
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.groups import Mutant
 from quorate.families.windows.groups.claims.catalogue import claims_about_groups
@@ -42,16 +42,14 @@ PAIR = replace(CLUSTER, nodes=CLUSTER.nodes[:2], dynamic_quorum=False)
 
 CLAIMS = (
     *map(bitten, asked(CLUSTER, MAIL)),
-    *(claim for claim in asked(CLUSTER, ARCHIVE) if claim.name in NOWHERE),
+    *named(asked(CLUSTER, ARCHIVE), *NOWHERE),
     *(
         replace(claim, expectation=Expectation.REFUTED)
-        for claim in asked(CLUSTER, BUILD)
-        if claim.name in NOWHERE
+        for claim in named(asked(CLUSTER, BUILD), *NOWHERE)
     ),
     *(
         claim.with_mutants(Mutant.DOES_NOT_FENCE)
-        for claim in asked(replace(CLUSTER, fencing=True), BUILD)
-        if claim.name == ONCE
+        for claim in named(asked(replace(CLUSTER, fencing=True), BUILD), ONCE)
     ),
-    *(claim for claim in asked(PAIR, BUILD) if claim.name == ONCE),
+    *named(asked(PAIR, BUILD), ONCE),
 )

@@ -4,7 +4,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate import families
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, named
 from quorate.families.corosync.family import Corosync
 from quorate.families.corosync.partial.claims import AFTER_FREEZE, SURVIVES_CUT, partial_claim
 from quorate.families.proxmox.family import Proxmox
@@ -36,7 +36,7 @@ def refuted(claim: Claim) -> Claim:
 
 
 CLAIMS = (
-    holds(partial_claim(TWO_LINKS, "survives-freeze", None)),
+    *map(holds, named(Corosync().claims_on_request(TWO_LINKS), "survives-freeze")),
     holds(partial_claim(TWO_LINKS, SURVIVES_CUT, None)),
     refuted(partial_claim(ONE_LINK, SURVIVES_CUT, None)),
     holds(partial_claim(HARDWARE.cluster, AFTER_FREEZE, failover_of(HARDWARE))),

@@ -3,18 +3,19 @@ their files, and keep their memory in planned moves."""
 
 from pathlib import Path
 
+from quorate.checker.claim import named
 from quorate.families.windows.groups.claims.catalogue import claims_about_groups
 from quorate.families.windows.readers import read_clusters
 
-NAMES = {
+NAMES = (
     "vm-runs-once",
     "vm-has-disk",
     "planned-keeps-memory",
-}
+)
 
-CLAIMS = tuple(
+OF_GROUPS = (
     claim
     for imported in read_clusters(Path(__file__).parent / "clusters")
     for claim in claims_about_groups(imported.cluster)
-    if claim.name in NAMES
 )
+CLAIMS = named(OF_GROUPS, *NAMES)

@@ -3,16 +3,16 @@
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Expectation
+from quorate.checker.claim import Expectation, named
 from quorate.families.windows.groups.claims.catalogue import claims_about_groups
 from quorate.families.windows.names import MISTAKES
 from quorate.families.windows.readers import read_cluster
 
 FOLDER = Path(__file__).parent / "clusters" / "small"
 
-CLAIMS = tuple(
+OF_GROUPS = (
     replace(claim, expectation=Expectation.REFUTED)
     for name in ("mistakes.toml", "replicas-meet.toml")
     for claim in claims_about_groups(read_cluster(FOLDER / name).cluster)
-    if claim.name in {*MISTAKES, "replicas-apart"}
 )
+CLAIMS = named(OF_GROUPS, *MISTAKES, "replicas-apart")

@@ -7,7 +7,7 @@ cluster where breaking the rule has a consequence. A claim without a mutant woul
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, named
 from quorate.families.windows import groups, membership
 from quorate.families.windows.claims import claims_about
 from quorate.families.windows.readers import read_cluster
@@ -136,7 +136,7 @@ def claim_of(name: str, file: str) -> Claim:
     the mutant would show nothing."""
     imported = read_cluster(Path(__file__).parent / "clusters" / f"{file}.toml")
     claims = claims_about(imported.cluster, imported.requirements)
-    claim = next(claim for claim in claims if claim.name == name)
+    claim = named(claims, name)[0]
     return replace(claim, expectation=Expectation.HOLDS)
 
 

@@ -6,17 +6,17 @@ The ledger is wrong on purpose: its service has data on a disk that it does not 
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, named
 from quorate.families.windows.groups.claims.catalogue import claims_about_groups
 from quorate.families.windows.readers import read_clusters
 
-NAMES = {
+NAMES = (
     "acyclic",
     "online-needs-dependencies",
     "offline-in-reverse",
     "no-lost-write",
     "no-stuck-pending",
-}
+)
 BADLY_ORDERED = {("no-lost-write", "Ledger")}
 
 
@@ -26,9 +26,9 @@ def expected(claim: Claim) -> Claim:
     return claim
 
 
-CLAIMS = tuple(
+OF_GROUPS = (
     expected(claim)
     for imported in read_clusters(Path(__file__).parent / "clusters")
     for claim in claims_about_groups(imported.cluster)
-    if claim.name in NAMES
 )
+CLAIMS = named(OF_GROUPS, *NAMES)

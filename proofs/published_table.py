@@ -97,6 +97,8 @@ def claims(claim: Claim, published: str) -> Iterator[Claim]:
         case "50-50":
             yield refuted
             yield replace(stops_after(claim), expectation=Expectation.REFUTED)
+        case _:
+            raise ValueError(f"{published!r} is not an answer in the table")
 
 
 CLAIMS = tuple(claim for cell in cells() for claim in claims(*cell))

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Claim
+from quorate.checker.claim import Claim, named
 from quorate.families.windows import groups, membership
 from quorate.families.windows.config import Cluster, Fault, Requirements
 from quorate.families.windows.membership.claims.survival import survivability
@@ -48,6 +48,9 @@ MUTANTS = {
     ("small/fenced-web", "steps-have-causes"): (G.IGNORES_PAUSE,),
     ("small/fenced-web", "steps-are-possible"): (G.NEVER_RESTARTS,),
     ("small/fenced-web", "steps-take-effect"): (G.KEEPS_DRAINED,),
+    ("small/fenced-web", "steps-have-causes-if-noticed-at-once"): (G.IGNORES_PAUSE,),
+    ("small/fenced-web", "steps-are-possible-if-noticed-at-once"): (G.NEVER_RESTARTS,),
+    ("small/fenced-web", "steps-take-effect-if-noticed-at-once"): (G.KEEPS_DRAINED,),
 }
 
 
@@ -68,21 +71,17 @@ def with_own_share(cluster: Cluster) -> Cluster:
     return replace(cluster, name="Share on a node", witness=witness)
 
 
-def bitten(file: str, claim: Claim) -> Claim:
-    return claim.with_mutants(
-        *MUTANTS.get((file, claim.name.removesuffix("-if-noticed-at-once")), ())
-    )
-
+OF_STEPS = {
+    **{file: [*claims_about_steps_of_partitions(cluster_of(file))] for file in OF_PARTITIONS},
+    **{file: [*claims_about_steps_of_groups(cluster_of(file))] for file in OF_GROUPS},
+}
 
 CLAIMS = (
+    *(claim for claims in OF_STEPS.values() for claim in claims),
     *(
-        bitten(file, claim)
-        for files, claims_about in (
-            (OF_PARTITIONS, claims_about_steps_of_partitions),
-            (OF_GROUPS, claims_about_steps_of_groups),
-        )
-        for file in files
-        for claim in claims_about(cluster_of(file))
+        claim.with_mutants(*mutants)
+        for (file, name), mutants in MUTANTS.items()
+        for claim in named(OF_STEPS[file], name)
     ),
     *claims_about_steps_of_partitions(with_own_share(cluster_of("two-nodes-share"))),
     *(claim for file in OF_LIMITS for claim in of_limits(cluster_of(file))),

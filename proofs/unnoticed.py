@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, named
 from quorate.families.windows.config import Cluster, ResourceKind
 from quorate.families.windows.groups import Mutant
 from quorate.families.windows.groups.claims.catalogue import claims_about_groups, noticed_at_once
@@ -24,25 +24,23 @@ FENCED, ON_DISK, BOTH_NEEDED = (
     for stem in ("fenced-web", "address-on-disk", "both-needed")
 )
 
-OF_ADDRESSES = {"one-answers", "answers-from-owner"}
-NAMES = {"one-owner", *OF_ADDRESSES}
+NAMES = ("one-owner", "one-answers", "answers-from-owner")
 
 
-def asked(cluster: Cluster, names: set[str] = NAMES) -> Iterator[Claim]:
-    return (claim for claim in claims_about_groups(cluster) if claim.name in names)
+def asked(*clusters: Cluster) -> tuple[Claim, ...]:
+    return named((claim for cluster in clusters for claim in claims_about_groups(cluster)), *NAMES)
 
 
 def expecting(expectation: Expectation, *claims: Claim) -> Iterator[Claim]:
     return (replace(claim, expectation=expectation) for claim in claims)
 
 
-def open_or_closed(cluster: Cluster) -> Iterator[Claim]:
+def open_or_closed(claim: Claim) -> Claim:
     """Refuted for the groups with an address, because none of them depends on a disk in these
     files."""
-    reached = {group.name for group in cluster.groups if group.of_kind(ResourceKind.ADDRESS)}
-    for claim in asked(cluster):
-        is_open = claim.about in reached
-        yield from expecting(Expectation.REFUTED if is_open else Expectation.HOLDS, claim)
+    [group] = claim.subject.groups_named([claim.about])
+    is_open = group.of_kind(ResourceKind.ADDRESS)
+    return replace(claim, expectation=Expectation.REFUTED if is_open else Expectation.HOLDS)
 
 
 BITTEN = {
@@ -56,22 +54,24 @@ BITTEN = {
 groups."""
 
 
-def at_once(cluster: Cluster) -> Iterator[Claim]:
-    for group in cluster.groups:
-        for claim in noticed_at_once(cluster, group):
-            tried = claim.about in {"Intranet", "ARCHIVE"}
-            yield claim.with_mutants(BITTEN[claim.name]) if tried else claim
-
+AT_ONCE = [
+    claim
+    for cluster in CLUSTERS
+    for group in cluster.groups
+    for claim in noticed_at_once(cluster, group)
+]
+PROTECTED = (FENCED, BOTH_NEEDED, *(replace(cluster, fencing=True) for cluster in CLUSTERS))
+FIRST_GROUPS = {(cluster.name, cluster.groups[0].name) for cluster in PROTECTED}
 
 CLAIMS = (
-    *(claim for cluster in CLUSTERS for claim in open_or_closed(cluster)),
-    *(claim for cluster in CLUSTERS for claim in at_once(cluster)),
+    *map(open_or_closed, asked(*CLUSTERS)),
+    *AT_ONCE,
+    *(claim.with_mutants(BITTEN[claim.name]) for claim in named(AT_ONCE, "Intranet", "ARCHIVE")),
     *(
         claim
-        for cluster in (FENCED, BOTH_NEEDED, *(replace(c, fencing=True) for c in CLUSTERS))
-        for claim in expecting(Expectation.HOLDS, *asked(cluster))
-        if claim.about == cluster.groups[0].name
+        for claim in expecting(Expectation.HOLDS, *asked(*PROTECTED))
+        if (claim.subject.name, claim.about) in FIRST_GROUPS
     ),
-    *expecting(Expectation.HOLDS, *asked(ON_DISK, {"one-owner", "one-answers"})),
-    *expecting(Expectation.REFUTED, *asked(ON_DISK, {"answers-from-owner"})),
+    *expecting(Expectation.HOLDS, *named(asked(ON_DISK), "one-owner", "one-answers")),
+    *expecting(Expectation.REFUTED, *named(asked(ON_DISK), "answers-from-owner")),
 )

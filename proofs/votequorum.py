@@ -20,6 +20,7 @@ REFUTED = {
     "five-last-man-standing": {"no-split-brain"},
     "three-qdevice-lms": {"no-split-brain"},
 }
+[PLAIN_PAIR] = (cluster for cluster in CLUSTERS if cluster.name == "pair-plain")
 
 CLAIMS = tuple(
     replace(claim, expectation=Expectation.REFUTED, mutants=())
@@ -30,5 +31,5 @@ CLAIMS = tuple(
     # links_and_watchdogs.py has the claims about partial faults.
     if claim.name not in cluster.partial_properties
     # An operator splits every cluster in the same way.
-    if not claim.is_generic or cluster.name == "pair-plain"
+    if not claim.is_generic or cluster is PLAIN_PAIR
 )

@@ -1,7 +1,7 @@
 """Claims: properties of a model, with their expected verdicts and their text for reports."""
 
 import enum
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
@@ -290,6 +290,18 @@ class Claim(ClaimKind, ClaimWording, ClaimSearch, ClaimDependencies, ClaimExplan
     def with_mutants(self, *mutants: Mutant) -> "Claim":
         """Return a copy of the claim that each of these mutants must refute."""
         return replace(self, mutants=mutants)
+
+
+def named(claims: Iterable[Claim], *names: str) -> tuple[Claim, ...]:
+    """Select claims by their name, with or without its arguments, or by the part they are about.
+
+    Raises `LookupError` if a name matches nothing, so that a misspelling cannot drop a proof.
+    """
+    labelled = [(c, {c.name, c.name.partition("(")[0], c.about}) for c in claims]
+    for name in names:
+        if not any(name in labels for _, labels in labelled):
+            raise LookupError(f"the name {name!r} matches no claim; correct it or remove it")
+    return tuple(claim for claim, labels in labelled if not labels.isdisjoint(names))
 
 
 @dataclass(frozen=True)
