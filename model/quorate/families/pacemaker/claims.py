@@ -29,11 +29,13 @@ from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
+from quorate.families.pacemaker.start_risks import missing_replicas, start_risks
 from quorate.families.pacemaker.units import Key
 from quorate.text import enumerated, written
 
 _IN_SYNC = "replicas are in sync, so the resource agent allows any of them to be promoted"
 DEVICES_RESPOND = "fence devices still respond when a site is lost or isolated"
+_STARTS_ANYWAY = "resources start despite the accepted findings about their constraints"
 _ONE_PARTITION = "quorate checks resources after one network partition, but several are required"
 _BACK = Topic("Do resources recover if a node crashes?", "Resources", "recover from a node crash")
 _FAILS = Topic(
@@ -59,12 +61,12 @@ is nested too deeply. A lower limit would change the systems of more released ce
 
 def claims_of(config: Config) -> tuple[Claim, ...]:
     """Return the cluster's claims, the most important first."""
-    # Equality ignores the priorities, because certificates do not store them.
-    return _cached_claims(config, priorities_differ(config))
+    # Equality ignores priorities and acceptances, because certificates do not store them.
+    return _cached_claims(config, priorities_differ(config), config.corosync.accepted)
 
 
 @lru_cache(maxsize=4)
-def _cached_claims(config: Config, _priorities_differ: bool) -> tuple[Claim, ...]:
+def _cached_claims(config: Config, *_ignored_by_equality: object) -> tuple[Claim, ...]:
     scheduler = scheduler_of(config)
     services = [
         resource
@@ -94,7 +96,7 @@ def _cached_claims(config: Config, _priorities_differ: bool) -> tuple[Claim, ...
         *(claim for resource in services for claim in _order_claims(config, resource)),
         *(_stays(config, resource) for resource in single if scheduler.preferences(resource)),
     )
-    return tuple(_doubted(with_doubt(config, claim)) for claim in claims)
+    return tuple(_doubted(_with_start_risks(with_doubt(config, claim))) for claim in claims)
 
 
 def _moves(config: Config, resource: Resource) -> bool:
@@ -441,6 +443,26 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
         return quorum.why_unknown(config.corosync, claim)
     reason = next(_obstacles(scenario), None)
     return None if reason and _has_own_fault(scenario) else reason
+
+
+def _with_start_risks(claim: Claim) -> Claim:
+    """Limit a proof of recovery by what may go wrong after the resource has been placed."""
+    scenario = claim.scenario
+    if not isinstance(scenario, PacemakerScenario) or scenario.kind not in {"crash", "outage"}:
+        return claim
+    config = scenario.subject
+    if scenario.kind == "crash":
+        losses = [frozenset({name}) for name in config.names]
+    else:
+        losses = [frozenset(config.names) - outcome.left for outcome in scenario.losses.outcomes]
+    risks = dict(start_risks(config, scenario.goals[0], losses))
+    if any(risks.values()):
+        claim = replace(claim, unconfirmed=(*claim.unconfirmed, _STARTS_ANYWAY))
+    doubts = chain(
+        missing_replicas(config, scenario.about, losses),
+        (reason for reason, is_accepted in risks.items() if not is_accepted),
+    )
+    return replace(claim, doubt=claim.doubt or next(doubts, ""))
 
 
 def _doubted(claim: Claim) -> Claim:

@@ -14,9 +14,8 @@ from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.fencing.settings import Kind
 from quorate.families.pacemaker.losses import data_conditions, is_shared, losses_of, stores_of
 from quorate.families.pacemaker.note_types import BMC_HAS_POWER
-from quorate.families.pacemaker.ordering import closure
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.subsystems import Subsystem
+from quorate.families.pacemaker.start_risks import is_fully_constrained
 from quorate.families.pacemaker.waits import takeover_wait
 
 
@@ -40,17 +39,12 @@ def _can_spare_a_node(config: Config) -> bool:
         if not (goal := scheduler.goal(resource)) or resource.members[0].is_fence_device:
             continue
         needed = scheduler.required([goal])
-        uses = Subsystem(config, "beside", resource.name).uses
         if not (
             certainly_runs(config, resource)
             and scheduler.requires_fencing(resource.members[0])
             and not scheduler.why_unknown([goal])
             and all(len(scheduler.certain(key)) > 1 for key in needed)
-            and all(
-                used in closure([user], lambda key: scheduler.units[key].follows)
-                for user, used in uses
-            )
-            and not any(Subsystem(config, "start", resource.name).unmet_demands())
+            and is_fully_constrained(config, resource.name)
         ):
             return False
     return True

@@ -18,7 +18,6 @@ from quorate.families.corosync.what_if.partial import (
     watchdog_assumption,
     with_faults,
 )
-from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.outcome_picture import pictured
 from quorate.families.kit.runs import Cell, Look, Row, RunTable
 from quorate.families.kit.steps import OWN_KINDS, Undecided, count_past, titles_of
@@ -36,7 +35,7 @@ from quorate.families.pacemaker.fencing.simulation import Ending
 from quorate.families.pacemaker.losses import data_conditions, losses_of
 from quorate.families.pacemaker.outages import assumed_courses
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.subsystems import Subsystem
+from quorate.families.pacemaker.start_risks import start_risks
 from quorate.families.pacemaker.units import Key
 from quorate.families.pacemaker.waits import takeover_wait
 from quorate.families.pacemaker.what_if.simulation import running
@@ -128,7 +127,7 @@ def _with_takeover(
     services = outcome.services
     if change.kind in {"lose-site", "split", "lose-link"}:
         standbys = standbys_among(config, [config.resource[service.name] for service in services])
-        services = [replace(s, must_recover=s.name not in standbys) for s in services]
+        services = [replace(s, must_recover=False) if s.name in standbys else s for s in services]
     is_stuck = outcome.outages and not any(service.nodes for service in services)
     wait = Wait() if is_stuck else takeover_wait(config, change)
     losses = losses_of(config, change) if change.kind and not outcome.violations else {}
@@ -201,9 +200,8 @@ def _services(config: Config, course: Course, kinds: Collection[str]) -> Iterato
                 break
         else:
             service = _service(config, resource, goal, course)
-            risks = _risks_of_start(config, goal, course.ending) if may_start else iter(())
-            if service.nodes and service.runs is not False and (risk := next(risks, "")):
-                service = replace(service, text=f"{service.text}; but {risk}", runs=None)
+            if may_start and service.nodes and service.runs is not False:
+                service = _with_risks(config, service, goal, course.ending)
             if service.runs and (stalled := course.situation.stalled.intersection(service.nodes)):
                 where = listed(config.corosync, stalled, "or")
                 risk = f"it may hang or fail on {where}, whose disk is stalled"
@@ -221,29 +219,13 @@ def _stranded(config: Config, course: Course, services: Sequence[Service]) -> It
             yield f"{written(service.name)} may stay on {where}"
 
 
-def _risks_of_start(config: Config, goal: Key, ending: Ending) -> Iterator[str]:
-    """Yield the reasons why the resource, or one that it requires, may fail to start."""
-    scheduler = scheduler_of(config)
-    required = (config.resource[key.primitive].name for key in scheduler.required([goal]))
-    for name in dict.fromkeys(required):
-        for first, then in Subsystem(config, "start", name).unmet_demands():
-            yield f"{then} may fail, since it does not wait for {first}"
-        for (user, used), ring in product(Subsystem(config, "beside", name).uses, ending.rings):
-            if reason := _why_apart(config, user, used, frozenset(config.names) - ring):
-                yield f"the start of {written(user.primitive)} may fail, since {reason}"
-
-
-def _why_apart(config: Config, user: Key, used: Key, lost: Nodes) -> str:
-    if reason := scheduler_of(config).why_unknown([user, used]):
-        return reason
-    try:
-        ends = [running(config, placed) for placed in placed_without(config, user, lost, used)]
-    except Undecided as error:
-        return str(error)
-    if all(end[user] <= end[used] for end in ends):
-        return ""
-    state = "promoted" if used.is_promoted else "started"
-    return f"it may be placed where {written(used.primitive)} is not {state}"
+def _with_risks(config: Config, service: Service, goal: Key, ending: Ending) -> Service:
+    losses = [frozenset(config.names) - ring for ring in ending.rings]
+    if not (risks := dict(start_risks(config, goal, losses))):
+        return service
+    is_tolerated = service.runs and all(risks.values())
+    text = f"{service.text}; but {next(iter(risks))}"
+    return replace(service, text=text, runs=None, must_recover=not is_tolerated)
 
 
 def _is_undisturbed(config: Config, goal: Key, course: Course) -> bool:
