@@ -197,6 +197,14 @@ def _room_for_searches() -> Iterator[None]:
         yield
 
 
+@pytest.fixture(scope="session", autouse=True)
+def _no_contradictions() -> Iterator[None]:
+    """A proof that an outcome contradicts is a bug, even if the test would accept UNKNOWN."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("quorate.checker.cross_check.Contradicted", lambda why, _: pytest.fail(why))
+        yield
+
+
 @pytest.fixture
 def without_fixes(monkeypatch: pytest.MonkeyPatch) -> None:
     """Skip the search for a fix, which takes most of the time of a failing check."""

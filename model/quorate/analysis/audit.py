@@ -18,11 +18,13 @@ from quorate.analysis.found import Found
 from quorate.analysis.loading import PROJECT_FILE, AnyPath
 from quorate.analysis.survey import Survey
 from quorate.checker.causes import replay_query
+from quorate.checker.cross_check import cross_checked
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.installed import families
 from quorate.checker.model import Causes
 from quorate.checker.notes import Note
+from quorate.checker.objectives import Estimate
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query
 from quorate.checker.results import Mark, Outcome, Result
@@ -309,8 +311,11 @@ def _decide(
     def audited(index: int) -> tuple[_Member, AuditedCluster, bool]:
         member = members[index]
         listed = _with_covered_faults(member.selection, completed(index), limits)
+        estimate = Estimate(member.loaded)
         results = placed(member.loaded, [*map(_without_causes, listed)])
-        checked = Checked(member.selection.noted(member.loaded, results), results)
+        results = cross_checked(results, lambda: estimate.takeovers)
+        noted = member.selection.noted(member.loaded, results)
+        checked = Checked(noted, results, estimate=estimate)
         report = with_fix(checked, limits).report
         cluster = AuditedCluster(
             member.file,

@@ -10,9 +10,11 @@ from quorate.analysis.inputs import Inputs, read_inputs
 from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
+from quorate.checker.cross_check import cross_checked
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
 from quorate.checker.model import Subject
+from quorate.checker.objectives import Estimate
 from quorate.checker.parallel.run import InProcessLimits, Limits
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Mark, Run
@@ -21,6 +23,7 @@ from quorate.checker.shared_causes import shared_causes
 from quorate.checker.spec_classes import load_class
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.guards import unneeded_guards
+from quorate.checker.takeovers import Takeover
 from quorate.errors import InputError
 from quorate.report.files.diagram import DiagramFile, diagram_file
 from quorate.report.files.labels import Called, always, labels
@@ -221,8 +224,12 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
     called: Called,
     *,
     explain: bool = False,
+    outcomes: Callable[[], Sequence[Takeover]] = tuple,
 ) -> Checked:
-    """Check the selected properties, including under other versions, and write the output."""
+    """Check the selected properties, including under other versions, and write the output.
+
+    The proofs are compared with the estimate, and with any further `outcomes` of single faults.
+    """
     family, config, limits = loaded.family, loaded.config, limits or Limits()
     writes, complete = writer.folder is not None, not (selection.names or selection.only)
     if selection.plain and not writes:
@@ -251,8 +258,13 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
         for variant, there in zip(variants, elsewhere, strict=True)
         if there
     ]
+    estimate = Estimate(loaded)
+    results = cross_checked(results, lambda: [*estimate.takeovers, *outcomes()])
     drawn, written = writer.write(placed(loaded, results), called, everything=complete)
-    return Checked(selection.noted(loaded, results), drawn, differences, complete, written)
+    noted = selection.noted(loaded, results)
+    return Checked(
+        noted, drawn, differences, complete, written, estimate=estimate if complete else None
+    )
 
 
 def file_labels(every: Sequence[Loaded[Any]]) -> list[Called]:

@@ -18,7 +18,9 @@ from quorate.checker.family import Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection
 from quorate.checker.specs.files import Settings, Sizes, SpecScenario
+from quorate.checker.takeovers import Takeover
 from quorate.errors import InputError
+from quorate.families.kit.takeovers import with_simulated
 from quorate.report.files.labels import labels
 from quorate.report.files.output import ArtifactWriter, as_far_as_possible
 from quorate.report.files.renderer import Render, renderer
@@ -31,8 +33,9 @@ from quorate.report.files.writing import (
 )
 from quorate.report.formats import Formats
 from quorate.report.html.pages import today
-from quorate.report.html.review import Review, ReviewBuilder, Reviewer, page
+from quorate.report.html.review import FaultOutcomes, Review, ReviewBuilder, Reviewer, page
 from quorate.report.html.spec_review import SpecReview, spec_page, spec_review
+from quorate.report.html.survey import Survey
 from quorate.report.reports import Checked, CheckReport, Written
 from quorate.report.text.specs import are_of_specs
 from quorate.workers.pool import keeping_workers
@@ -93,6 +96,7 @@ def review_each(
     every: Sequence[Loaded[Any]], folder: Path, limits: Limits | None, show: Show
 ) -> Iterator[Reviewed]:
     """Run `review`, yielding each file's result as soon as it is ready."""
+    limits = limits or Limits()
     today()  # A bad date is refused before any work is done.
     with renderer(wanted=True) as render:
         writer = ArtifactWriter(folder, render)
@@ -113,10 +117,22 @@ def review_each(
                 refuse_foreign(path, by=html)
         for loaded, called, html in zip(every, file_labels(every), pages, strict=True):
             selection, progress = Selection.of(loaded), Progress(show)
+            outcomes = FaultOutcomes(loaded, limits.seconds, limits.processes)
+            simulated = partial(_simulated, outcomes, progress)
             with keeping_workers():
-                checked = check_loaded(loaded, selection, limits, progress, writer, called)
-                reviewed = _review(checked, html, writer, limits or Limits(), progress)
+                checked = check_loaded(
+                    loaded, selection, limits, progress, writer, called, outcomes=simulated
+                )
+                reviewed = _review(checked, html, writer, limits, progress, outcomes=outcomes)
             yield reviewed
+
+
+def _simulated(outcomes: FaultOutcomes, progress: Progress) -> list[Takeover]:
+    """Return the outcomes of single faults. If the map fails, the page will say so."""
+    with progress.doing("checking what the cluster survives"):
+        survey = attempted(lambda: outcomes.survey)
+        answers = survey.answers if isinstance(survey, Survey) else {}
+        return with_simulated(outcomes.takeovers, answers)
 
 
 def _of_cluster(
@@ -132,7 +148,13 @@ def _of_cluster(
 
 
 def _review(
-    checked: Checked, path: Path, writer: ArtifactWriter, limits: Limits, progress: Progress
+    checked: Checked,
+    path: Path,
+    writer: ArtifactWriter,
+    limits: Limits,
+    progress: Progress,
+    *,
+    outcomes: FaultOutcomes,
 ) -> Reviewed:
     parts, builder = Parts([*checked.written.failed]), None
     contents: Review | SpecReview | Failed
@@ -141,6 +163,7 @@ def _review(
             contents = attempted(spec_review, checked, writer.render, parts)
     else:
         builder = _of_cluster(checked, parts, writer.render, limits, progress)
+        builder = replace(builder, known_outcomes=outcomes)
         checked = builder.checked
         writer.draw_fixes(checked)
         with progress.doing("checking what the cluster survives"):

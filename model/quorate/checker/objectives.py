@@ -70,11 +70,6 @@ class Estimate:
             takeovers += (one for one in further if one.step == kind or one.step not in manual)
         return takeovers
 
-    @cached_property
-    def of_every_fault(self) -> list[Takeover]:
-        """The answers for all single faults, whether required or not."""
-        return takeovers_of(self.loaded, required_only=False)
-
     def _required_kinds(self) -> set[str]:
         """Return the kinds of steps in the requirements, so that no objective can overlook one."""
         claims = Selection.of(self.loaded).claims()

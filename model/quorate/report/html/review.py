@@ -1,7 +1,7 @@
 """Collects what the page of a review says, and writes it."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cached_property, partial
 from math import inf
@@ -17,6 +17,7 @@ from quorate.checker.notes import Note, NoteKind
 from quorate.checker.objectives import takeovers_of
 from quorate.checker.query import Query
 from quorate.checker.results import Mark, Outcome, Result, Run
+from quorate.checker.takeovers import Takeover
 from quorate.drawing.dot import Cutout
 from quorate.errors import Place
 from quorate.report.builder import questions
@@ -162,6 +163,27 @@ def page(review: Review) -> str:
 
 
 @dataclass(frozen=True)
+class FaultOutcomes:
+    """What faults do to a cluster. The page shows this, and the proofs must agree with it."""
+
+    loaded: Loaded[Any]
+    seconds: float
+    processes: int
+
+    @cached_property
+    def takeovers(self) -> list[Takeover]:
+        return takeovers_of(self.loaded, required_only=False)
+
+    @cached_property
+    def survey(self) -> Survey | None:
+        family = self.loaded.family
+        if not (isinstance(family, Mappable) and isinstance(family, Simulator)):
+            return None
+        layout, seconds = family.layout(self.loaded.config), min(self.seconds, MAP_SECONDS)
+        return survey(self.loaded, layout, seconds, self.processes)
+
+
+@dataclass(frozen=True)
 class ReviewBuilder:
     """Makes the review of any family. A family adds to it by overriding the methods from `answers`
     on. Further work may take `seconds` and use `processes`; `parts` collects what could not be
@@ -173,6 +195,7 @@ class ReviewBuilder:
     seconds: float
     parts: Parts
     processes: int = 1
+    known_outcomes: FaultOutcomes | None = field(default=None, kw_only=True)
 
     def review(self) -> Review:
         """The contents of the page, without the parts that fail."""
@@ -257,7 +280,7 @@ class ReviewBuilder:
         return [Section("availability", "Availability", html)]
 
     def _takeovers(self) -> Iterator[Section]:
-        if takeovers := takeovers_of(self.checked.loaded, required_only=False):
+        if takeovers := self._outcomes.takeovers:
             yield Section("takeovers", "Waits and data loss", takeovers_html(takeovers))
 
     def simplifications(self) -> Iterable[Simplification]:
@@ -283,17 +306,18 @@ class ReviewBuilder:
         """More keys for the data beside the page."""
         return {}
 
+    @cached_property
+    def _outcomes(self) -> FaultOutcomes:
+        loaded = self.checked.loaded
+        return self.known_outcomes or FaultOutcomes(loaded, self.seconds, self.processes)
+
     def _map(self, review: Review) -> ClusterMap | None:
-        loaded, family = self.checked.loaded, self.checked.loaded.family
-        if not (isinstance(family, Mappable) and isinstance(family, Simulator)):
+        loaded, as_it_is = self.checked.loaded, self._outcomes.survey
+        if as_it_is is None:
             return None
-
-        def surveyed(config: Any) -> Survey:
-            layout, seconds = family.layout(config), min(self.seconds, MAP_SECONDS)
-            return survey(replace(loaded, config=config), layout, seconds, self.processes)
-
-        repair = self._repair
-        as_it_is, repaired = surveyed(loaded.config), surveyed(repair.config) if repair else None
+        repaired = None
+        if repair := self._repair:
+            repaired = replace(self._outcomes, loaded=replace(loaded, config=repair.config)).survey
         replays = [*self._replays(review, as_it_is, repaired)]
         failures = [
             one for one in review.report.by_cause.marked(Mark.FAIL) if one.results and not one.note
