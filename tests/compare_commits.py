@@ -30,7 +30,8 @@ ROOT = Path(__file__).resolve().parents[1]
 OUTPUT = Path("build", "compare")
 INPUTS = (
     "model/quorate/families/*/examples/*",
-    "proofs/clusters/*.toml",
+    "proofs/architectures/*.toml",
+    "proofs/clusters/**/*.toml",
     "proofs/demo/*.toml",
     "proofs/specs/[!_]*.py",
     *(

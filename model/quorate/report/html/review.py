@@ -12,6 +12,7 @@ from markupsafe import Markup
 from quorate.checker.advice import Advice, Repair
 from quorate.checker.explanation import Outline
 from quorate.checker.failures import Failed, Parts, attempted
+from quorate.checker.family import Loaded
 from quorate.checker.layout import ClusterState, Mappable
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.objectives import takeovers_of

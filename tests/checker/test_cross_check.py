@@ -1,0 +1,135 @@
+"""A proof of survival is withdrawn if the outcome of one of its faults contradicts it."""
+
+import shutil
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+import quorate
+from quorate.checker.cross_check import Contradicted, cross_checked
+from quorate.checker.data_loss import DataAnswer, DataLoss
+from quorate.checker.installed import families
+from quorate.checker.objectives import takeovers_of
+from quorate.checker.selection import Selection, solve
+from quorate.checker.takeovers import Recovery
+from quorate.families.corosync.family import Corosync
+from tests.sweeping import one_in
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+
+FAMILIES = Path(quorate.__file__).parent / "families"
+THREE_NODES = FAMILIES / "corosync" / "examples" / "corosync-three-nodes.conf"
+DISAGREES = "quorate disagrees with itself"
+
+
+@pytest.fixture(autouse=True)
+def _with_contradictions(monkeypatch):
+    """Undo the patch with which a contradiction fails any other test."""
+    monkeypatch.setattr("quorate.checker.cross_check.Contradicted", Contradicted)
+
+
+def withdrawn(results):
+    return {result.claim.name for result in results if DISAGREES in result.reason}
+
+
+def withdrawn_by(loaded, step, **changes):
+    outcomes = takeovers_of(loaded, required_only=False)
+    planted = [replace(one, **changes) if one.step.startswith(step) else one for one in outcomes]
+    results = solve(Selection.of(loaded, plain=True), quorate.Limits())
+    assert cross_checked(results, lambda: outcomes) == results
+    return withdrawn(cross_checked(results, lambda: planted))
+
+
+EXAMPLES = {
+    "corosync": "corosync-three-nodes.conf",
+    "etcd": "etcd-three-zones",
+    "patroni": "patroni-synchronous",
+    "pacemaker": "pacemaker-drbd.crm",
+    "proxmox": "proxmox-ceph",
+    "sentinel": "sentinel-three-hosts",
+    "windows": "file-server.toml",
+}
+
+
+def example(family):
+    return quorate.load(FAMILIES / family / "examples" / EXAMPLES[family])
+
+
+@pytest.mark.parametrize("family", one_in(3, sorted(families())))
+def test_an_outage_withdraws_the_proofs_about_its_fault(family):
+    loaded = example(family)
+    assert withdrawn_by(loaded, "isolate", outages=("",)) == {"survives-isolation(1)"}
+    assert "survives-crash(1)" in withdrawn_by(loaded, "crash", outages=("",))
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({"outages": ("nfs",)}, {"comes-back-after-crash"}),
+        ({"losses": {"nfs": DataAnswer(DataLoss.ALL)}}, {"comes-back-after-crash"}),
+        ({"outages": ("",)}, {"comes-back-after-crash", "survives-crash(1)"}),
+        ({"losses": {"nfs": DataAnswer(DataLoss.RECENT_WRITES)}}, set()),
+        ({"outages": ("another",)}, set()),
+        ({"outages": ("",), "is_split_brain": True}, set()),
+        ({"outages": ("nfs",), "recovery": Recovery.MANUAL}, set()),
+    ],
+)
+def test_which_outcomes_contradict_a_proof(changes, expected):
+    assert withdrawn_by(example("pacemaker"), "crash nfs1", **changes) == expected
+
+
+def test_an_accepted_fault_does_not_excuse_another(tmp_path):
+    settings = tmp_path / "with.toml"
+    settings.write_text('accept = [{claim="survives-crash(1)", fault="crash node1", reason="x"}]')
+    loaded = quorate.load(THREE_NODES, settings)
+    results = solve(Selection.of(loaded, plain=True), quorate.Limits())
+    outcomes = {one.step: one for one in takeovers_of(loaded, required_only=True)}
+    for step, part in (("crash node1", " with crash node1"), ("crash node2", "")):
+        planted = [replace(outcomes[step], outages=("",))]
+        titles = [r.title for r in cross_checked(results, planted.copy) if r.is_undecided]
+        assert titles == [f"survives-crash(1){part}"]
+
+
+@pytest.fixture
+def wrong_estimate(monkeypatch):
+    def certain_takeover(_family, _config, takeover, _node):
+        return replace(takeover, outages=("",) if takeover.kind == "crash" else ())
+
+    monkeypatch.setattr(Corosync, "certain_takeover", certain_takeover)
+
+
+@pytest.mark.usefixtures("wrong_estimate")
+@pytest.mark.parametrize("names", [(), ("survives-crash(1)", "survives-isolation(1)")])
+def test_the_check_is_unknown_and_has_no_certificate(tmp_path, names):
+    report = quorate.check(THREE_NODES, claims=names, output=tmp_path)
+    assert (report.exit_code, withdrawn(report.results)) == (3, {"survives-crash(1)"})
+    assert DISAGREES in report.reports[0].findings[0].text
+    assert not any(r.certificate for r in report.results if r.claim.name == "survives-crash(1)")
+    assert any(r.certificate for r in report.results if r.claim.name == "survives-isolation(1)")
+
+
+@pytest.mark.usefixtures("wrong_estimate")
+def test_the_audit_is_unknown(tmp_path):
+    shutil.copy(THREE_NODES, tmp_path / "corosync.conf")
+    assert quorate.audit(tmp_path, output=tmp_path / "out").exit_code == 3
+
+
+@pytest.fixture
+def wrong_what_if(monkeypatch):
+    what_if = Corosync.what_if
+
+    def stopping(family, loaded, steps, *, now):
+        answer = what_if(family, loaded, steps, now=now)
+        outcomes = [replace(outcome, running=()) for outcome in answer.outcomes]
+        return replace(answer, outcomes=outcomes) if steps == ["crash node2"] else answer
+
+    monkeypatch.setattr(Corosync, "what_if", stopping)
+
+
+@pytest.mark.usefixtures("wrong_what_if")
+def test_the_review_uses_the_answers_of_its_map(tmp_path, monkeypatch):
+    monkeypatch.setattr("quorate.report.html.review.MAP_SECONDS", 0.5)
+    report = quorate.review(THREE_NODES, output=tmp_path)
+    assert (report.exit_code, withdrawn(report.results)) == (3, {"survives-crash(1)"})
+    assert DISAGREES in report.reviews[0].page.read_text("utf-8")

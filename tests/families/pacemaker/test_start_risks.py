@@ -1,0 +1,45 @@
+"""Recovery is not proved if a resource has a node, but may fail to start or lack its data there."""
+
+from pathlib import Path
+
+import pytest
+
+import quorate
+from quorate.families import pacemaker
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
+
+SOUND = (Path(pacemaker.__file__).parent / "examples" / "pacemaker-drbd.crm").read_text("utf-8")
+EARLY_MOUNT = "drbd-clone:promote nfs:start", "drbd-clone nfs"
+
+
+def recovery(folder, old, new, settings="survives.crash = 1"):
+    assert old in SOUND
+    (folder / "nfs.crm").write_text(SOUND.replace(old, new), "utf-8")
+    (folder / "with.toml").write_text(settings, "utf-8")
+    names = ["comes-back-after-crash of nfs"]
+    report = quorate.check(folder / "nfs.crm", supplement=folder / "with.toml", claims=names)
+    return report.results[0]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "reason"),
+    [
+        ("clone-max=2", "clone-max=1", "no current copy"),
+        (*EARLY_MOUNT, "does not wait for the promotion"),
+        ("nfs drbd-clone:Promoted", "nfs drbd-clone", "where drbd is not promoted"),
+    ],
+)
+def test_a_risk_prevents_the_proof(tmp_path, old, new, reason):
+    result = recovery(tmp_path, old, new)
+    assert result.verdict == "unknown"
+    assert reason in result.reason
+
+
+def test_an_instance_for_each_node_is_enough(tmp_path):
+    assert recovery(tmp_path, "clone-max=2 ", "").is_proved
+
+
+def test_an_accepted_risk_becomes_a_condition(tmp_path):
+    entry = 'accept = [{claim = "online-needs-dependencies", reason = "the agent waits"}]'
+    assert "accepted" in recovery(tmp_path, *EARLY_MOUNT, entry).condition
