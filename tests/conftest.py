@@ -197,11 +197,15 @@ def _room_for_searches() -> Iterator[None]:
         yield
 
 
+def _fail_for_contradiction(event: str) -> str:
+    pytest.fail(f"a property is proved, but {event}")
+
+
 @pytest.fixture(scope="session", autouse=True)
 def _no_contradictions() -> Iterator[None]:
     """A proof that an outcome contradicts is a bug, even if the test would accept UNKNOWN."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("quorate.checker.cross_check.Contradicted", lambda why, _: pytest.fail(why))
+        patch.setattr("quorate.checker.cross_check._bug", _fail_for_contradiction)
         yield
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.checker.cross_check import Contradicted, cross_checked
+from quorate.checker.cross_check import _bug, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.installed import families
 from quorate.checker.objectives import takeovers_of
@@ -26,7 +26,7 @@ DISAGREES = "quorate disagrees with itself"
 @pytest.fixture(autouse=True)
 def _with_contradictions(monkeypatch):
     """Undo the patch with which a contradiction fails any other test."""
-    monkeypatch.setattr("quorate.checker.cross_check.Contradicted", Contradicted)
+    monkeypatch.setattr("quorate.checker.cross_check._bug", _bug)
 
 
 def withdrawn(results):
@@ -37,8 +37,8 @@ def withdrawn_by(loaded, step, **changes):
     outcomes = takeovers_of(loaded, required_only=False)
     planted = [replace(one, **changes) if one.step.startswith(step) else one for one in outcomes]
     results = solve(Selection.of(loaded, plain=True), quorate.Limits())
-    assert cross_checked(results, lambda: outcomes) == results
-    return withdrawn(cross_checked(results, lambda: planted))
+    assert cross_checked(loaded, results, lambda: outcomes) == results
+    return withdrawn(cross_checked(loaded, results, lambda: planted))
 
 
 EXAMPLES = {
@@ -87,7 +87,7 @@ def test_an_accepted_fault_does_not_excuse_another(tmp_path):
     outcomes = {one.step: one for one in takeovers_of(loaded, required_only=True)}
     for step, part in (("crash node1", " with crash node1"), ("crash node2", "")):
         planted = [replace(outcomes[step], outages=("",))]
-        titles = [r.title for r in cross_checked(results, planted.copy) if r.is_undecided]
+        titles = [r.title for r in cross_checked(loaded, results, planted.copy) if r.is_undecided]
         assert titles == [f"survives-crash(1){part}"]
 
 
@@ -133,3 +133,27 @@ def test_the_review_uses_the_answers_of_its_map(tmp_path, monkeypatch):
     report = quorate.review(THREE_NODES, output=tmp_path)
     assert (report.exit_code, withdrawn(report.results)) == (3, {"survives-crash(1)"})
     assert DISAGREES in report.reviews[0].page.read_text("utf-8")
+
+
+STRICT_PAIR = """
+version = "2022"
+nodes = ["A", "B", "C"]
+quorum.mode = "node-majority"
+[[groups]]
+name = "G"
+resources = [{ name = "G", kind = "SQL Server Availability Group" }]
+automatic_failover_set = ["A", "B"]
+required_synchronized_secondaries_to_commit = 1
+"""
+ACCEPTANCE = '[[accept]]\nclaim = "can-commit-after-crash"\nreason = "consistency first"'
+
+
+@pytest.mark.usefixtures("without_fixes")
+def test_a_known_omission_is_no_bug_and_can_be_accepted(tmp_path):
+    def recovery(text):
+        (tmp_path / "c.toml").write_text(text, "utf-8")
+        names = ["comes-back-after-crash", "can-commit-after-crash"]
+        return quorate.check(tmp_path / "c.toml", claims=names).results[0]
+
+    assert "does not cover the synchronous secondaries" in recovery(STRICT_PAIR).reason
+    assert 'not "crash A" or "crash B"' in recovery(STRICT_PAIR + ACCEPTANCE).condition

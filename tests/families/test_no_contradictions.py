@@ -61,7 +61,8 @@ def assert_no_contradiction(loaded):
     undecided = (Result(Query(c, QueryKind.CLAIM), Unknown("", ""), 0, {}) for c in claims)
     suspects = frozenset(result.title for result in undecided if any(objections(result, outcomes)))
     results = solve(replace(selection, only=suspects), quorate.Limits())
-    assert cross_checked(results, lambda: outcomes) == results
+    compared = cross_checked(loaded, results, lambda: outcomes)
+    assert [result.reason for result in compared if "disagrees" in result.reason] == []
 
 
 @pytest.mark.parametrize("files", CASES)

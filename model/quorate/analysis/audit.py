@@ -313,7 +313,7 @@ def _decide(
         listed = _with_covered_faults(member.selection, completed(index), limits)
         estimate = Estimate(member.loaded)
         results = placed(member.loaded, [*map(_without_causes, listed)])
-        results = cross_checked(results, lambda: estimate.takeovers)
+        results = cross_checked(member.loaded, results, lambda: estimate.takeovers)
         noted = member.selection.noted(member.loaded, results)
         checked = Checked(noted, results, estimate=estimate)
         report = with_fix(checked, limits).report

@@ -259,7 +259,7 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
         if there
     ]
     estimate = Estimate(loaded)
-    results = cross_checked(results, lambda: [*estimate.takeovers, *outcomes()])
+    results = cross_checked(loaded, results, lambda: [*estimate.takeovers, *outcomes()])
     drawn, written = writer.write(placed(loaded, results), called, everything=complete)
     noted = selection.noted(loaded, results)
     return Checked(

@@ -1,22 +1,26 @@
 """Compares each proof of survival with the outcomes of its faults, which are computed separately.
 
 The proof checker shows that a property holds in a model, but not that the model describes the
-cluster. If the two routes disagree, one of them has a bug, so the property is UNKNOWN.
+cluster. If the two routes disagree, the property is UNKNOWN. Unless the family knows that its model
+leaves something out, one of the routes has a bug.
 """
 
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from typing import Any
 
 from quorate.checker.claim import Claim
 from quorate.checker.data_loss import DataAnswer, DataLoss
+from quorate.checker.failures import Failed, attempted
+from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultScope
 from quorate.checker.property_types import FAULT_STEPS
 from quorate.checker.query import ProofFound
 from quorate.checker.results import MODEL, Result
 from quorate.checker.takeovers import Recovery, Takeover
 from quorate.system import Unknown
-from quorate.text import written
+from quorate.text import enumerated, written
 
 _SURVIVAL = re.compile(
     r"(?:survives|comes-back-after|can-(?:run|commit)-(?:after|without))"
@@ -35,46 +39,90 @@ class Contradicted(Unknown):
 
 
 def cross_checked(
-    results: Sequence[Result], outcomes: Callable[[], Sequence[Takeover]]
+    loaded: Loaded[Any], results: Sequence[Result], outcomes: Callable[[], Sequence[Takeover]]
 ) -> list[Result]:
     """Withdraw the contradicted proofs. The `outcomes` are computed only if a proof needs them."""
     proofs = [result for result in results if _proves_survival(result)]
-    harmful = [
-        outcome
-        for outcome in (outcomes() if proofs else ())
-        if outcome.outages or outcome.data.loss is DataLoss.ALL
-    ]
-    reasons = {
-        proof.query: reason for proof in proofs if (reason := next(objections(proof, harmful), ""))
-    }
-    withdrawn = {name for query in reasons for name in (query.claim.name, *query.claim.implies)}
+    if not proofs:
+        return [*results]
+    known = [*outcomes()]
+    if any(proof.claim.name.startswith("can-run-after-cut") for proof in proofs):
+        known += _further_links(loaded, known)
+    if not any(map(_is_harmful, known)):
+        return [*results]
+    accepted = [result.claim for result in results if result.accepted]
+    judged = {proof.query: _judged(loaded, proof, known, accepted) for proof in proofs}
+    withdrawn = [result.claim for result in judged.values() if result.is_undecided]
+    unproved = {name for claim in withdrawn for name in (claim.name, *claim.implies)}
 
     def corrected(result: Result) -> Result:
-        if reason := reasons.get(result.query):
-            answer = Contradicted(reason, MODEL)
-            return replace(result, answer=answer, certificate={}, decided_as=None, refused="")
-        condition = result.claim.provided
-        if condition and condition.decided_by in withdrawn:
+        result, condition = judged.get(result.query, result), result.claim.provided
+        if condition and condition.decided_by in unproved:
             return replace(result, is_met=False)
         return result
 
-    return [*map(corrected, results)] if reasons else [*results]
+    return [*map(corrected, results)]
 
 
 def _proves_survival(result: Result) -> bool:
     name = result.claim.name
     is_proof = result.is_claim and isinstance(result.answer, ProofFound)
-    return is_proof and bool(name in _OF_COPIES or _SURVIVAL.fullmatch(name))
+    # Having enough secondaries does not mean that a primary runs.
+    is_survival = _SURVIVAL.fullmatch(name) and not name.startswith("can-commit")
+    return is_proof and bool(is_survival or name in _OF_COPIES)
 
 
-def objections(proof: Result, outcomes: Sequence[Takeover]) -> Iterator[str]:
-    """Yield a reason for each outcome that the proof rules out."""
-    for outcome in outcomes:
-        if _covers(proof.claim, outcome) and (harm := _harm(proof, outcome)):
-            yield (
-                f"quorate disagrees with itself: it found a proof, but also that {harm} if "
-                f"{outcome.clause}. Please report this bug, and test that fault yourself"
-            )
+def _further_links(loaded: Loaded[Any], known: Sequence[Takeover]) -> list[Takeover]:
+    """A check proves that roles survive the loss of a link even if that is not required."""
+    if any(outcome.kind == "lose-link" for outcome in known):
+        return []
+    links = attempted(lambda: [*loaded.family.further_takeovers(loaded, "lose-link")])
+    return [] if isinstance(links, Failed) else links
+
+
+def _is_harmful(outcome: Takeover) -> bool:
+    return bool(outcome.outages) or outcome.data.loss is DataLoss.ALL
+
+
+def _judged(
+    loaded: Loaded[Any], proof: Result, outcomes: Sequence[Takeover], accepted: Sequence[Claim]
+) -> Result:
+    """Return the proof, UNKNOWN, or a proof that excepts the outages which the user accepts."""
+    claim, exceptions = proof.claim, []
+    for outcome, harm in objections(proof, outcomes):
+        event = f"{harm} if {outcome.clause}"
+        omitted = enumerated([*loaded.family.left_out(loaded.config, claim)], "or")
+        is_accepted = any(c.about in {"", claim.about} and _covers(c, outcome) for c in accepted)
+        if not (omitted and is_accepted):
+            reason = f"{event}; the proof does not cover {omitted}" if omitted else _bug(event)
+            answer = Contradicted(reason, MODEL)
+            return replace(proof, answer=answer, certificate={}, decided_as=None, refused="")
+        exceptions.append(f'"{outcome.step}"')
+    if not exceptions:
+        return proof
+    steps = enumerated([*dict.fromkeys(exceptions)], "or")
+    condition = f"the fault is not {steps}, after which {written(claim.about)} may stay down"
+    claim = replace(claim, unconfirmed=(*claim.unconfirmed, condition))
+    return replace(proof, query=replace(proof.query, claim=claim))
+
+
+def _bug(event: str) -> str:
+    return (
+        f"quorate disagrees with itself: it found a proof, but also that {event}. Please report "
+        "this bug, and test that fault yourself"
+    )
+
+
+def objections(proof: Result, outcomes: Sequence[Takeover]) -> Iterator[tuple[Takeover, str]]:
+    """Yield each outcome that the proof rules out, with its harm in words."""
+    covered = [outcome for outcome in outcomes if _covers(proof.claim, outcome)]
+    for outcome in covered:
+        if harm := _harm(proof, outcome):
+            # The estimate adopts the proof's assumptions, whereas `what-if` may allow both ways.
+            same_fault = (other for other in covered if other.step == outcome.step)
+            adopted = {condition for other in same_fault for condition in other.conditions}
+            if adopted.intersection(proof.claim.unconfirmed) <= {*outcome.conditions}:
+                yield outcome, harm
 
 
 def _covers(claim: Claim, outcome: Takeover) -> bool:

@@ -502,6 +502,13 @@ class TakeoverSource(Protocol[C]):
         """
         return ()
 
+    def left_out(self, config: C, claim: Claim) -> Iterable[str]:
+        """Name what can stop the claim's service in this cluster, although the claim omits it.
+
+        This is asked if an outcome contradicts a proof. With no answer, that is reported as a bug.
+        """
+        return ()
+
     def objective_edits(self, config: C) -> Iterable[tuple[Edit[C], str]]:
         """Return changes that shorten a wait or protect data, each with a sentence on its cost.
 

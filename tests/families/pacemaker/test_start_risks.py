@@ -27,13 +27,28 @@ def recovery(folder, old, new, settings="survives.crash = 1"):
     [
         ("clone-max=2", "clone-max=1", "no current copy"),
         (*EARLY_MOUNT, "does not wait for the promotion"),
-        ("nfs drbd-clone:Promoted", "nfs drbd-clone", "where drbd is not promoted"),
     ],
 )
 def test_a_risk_prevents_the_proof(tmp_path, old, new, reason):
     result = recovery(tmp_path, old, new)
     assert result.verdict == "unknown"
     assert reason in result.reason
+
+
+@pytest.mark.parametrize(("nodes", "is_proved"), [("ab", True), ("abc", False)])
+def test_a_missing_colocation_matters_if_two_nodes_remain(tmp_path, nodes, is_proved):
+    lines = [
+        *(f"node {number}: {name}" for number, name in enumerate(nodes, 1)),
+        "primitive pdu stonith:fence_apc params ip=pdu username=u password=p",
+        "primitive drbd ocf:linbit:drbd params drbd_resource=r0",
+        "clone mirror drbd meta promotable=true notify=true",
+        "primitive fs Filesystem params device=/dev/drbd0 directory=/srv fstype=xfs",
+        "order o Mandatory: mirror:promote fs:start",
+    ]
+    (tmp_path / "lab.crm").write_text("\n".join(lines), "utf-8")
+    [result] = quorate.check(tmp_path / "lab.crm", claims=["comes-back-after-crash of fs"]).results
+    assert result.verdict.startswith("proved") == is_proved
+    assert is_proved or "where drbd is not promoted" in result.reason
 
 
 def test_an_instance_for_each_node_is_enough(tmp_path):

@@ -137,11 +137,7 @@ def with_simulated(
     for faults, answer in answers.items():
         if len(faults) == 1 and isinstance(answer, WhatIf):
             takeover = by_step.get(faults[0].step) or Takeover.of_step(faults[0].step)
-            outcomes = answer.outcomes
-            # A proof may state that an isolated node loses a disk too. `what-if` allows both ways.
-            if answer.isolated and not {*takeover.conditions} <= {*answer.conditions}:
-                outcomes = [o for o in outcomes if o.running and not o.is_cut_off]
-            simulated.append(answered(takeover, replace(answer, outcomes=outcomes)))
+            simulated.append(answered(takeover, answer))
     return [*estimated, *simulated]
 
 

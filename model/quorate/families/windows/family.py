@@ -65,7 +65,13 @@ from quorate.families.windows.recovery import model as recovery
 from quorate.families.windows.symmetry import symmetry_class
 from quorate.families.windows.timers import timer_values
 from quorate.families.windows.topics import not_checked, remedies, with_topics
-from quorate.families.windows.unmodelled import Lacking, applicable_claims, lacking, only_site
+from quorate.families.windows.unmodelled import (
+    Lacking,
+    applicable_claims,
+    lacking,
+    left_out,
+    only_site,
+)
 from quorate.families.windows.unpromised import promising
 from quorate.families.windows.versions import votes_in_short
 from quorate.naming import slug
@@ -150,6 +156,9 @@ class Windows(Family[Imported]):
         from quorate.families.kit.takeovers import further_takeovers
 
         return further_takeovers(loaded, self.layout(loaded.config), kind)
+
+    def left_out(self, config: Imported, claim: Claim) -> Iterable[str]:
+        return left_out(config.cluster, claim)
 
     def objective_edits(self, config: Imported) -> Iterable[tuple[Edit[Imported], str]]:
         from quorate.families.windows.advice.objectives import objective_edits

@@ -146,6 +146,29 @@ def only_site(cluster: Cluster, requirements: Requirements) -> Sequence[Claim]:
     return [claim for claim in survivability(cluster, promised) if claim not in usual]
 
 
+def left_out(cluster: Cluster, claim: Claim) -> Iterator[str]:
+    """Name what else the claim's role needs to be online. Other claims cover most of this."""
+    for role in cluster.groups_named([claim.about]):
+        if role.required_secondaries:
+            yield "the synchronous secondaries that commits require"
+        if role.hosted_by:
+            yield "the instance that hosts the primary replica"
+        if not claim.name.startswith("can-run-"):
+            return
+        # These claims say that a suitable node remains, but do not move the role there.
+        owners = role.possible_owners(cluster.may_belong)
+        applies = {
+            "the storage pool": cluster.pool,
+            "the role's storage": claim.name.endswith("-site") and cluster.storage_of(role),
+            "anti-affinity": cluster.enforced_anti_affinity and cluster.rivals(role),
+            "the other roles that it needs": cluster.start_conditions(role.name)
+            or cluster.keepers(role),
+            "owners on which the role cannot start": len(cluster.runs_whole(role)) < len(owners),
+            "a manual start": not role.auto_start,
+        }
+        yield from (need for need in applies if applies[need])
+
+
 def settings_about(config: Imported, group: Group) -> Iterator[Unmodelled]:
     """Yield the unmodelled settings that may move the role or keep it offline."""
     for setting in config.unmodelled:
