@@ -124,7 +124,11 @@ def _votes(cluster: Cluster) -> Iterator[Decision]:
         for node in cluster.nodes
         if not node.votes and (node.site not in manual or node.name in targets)
     ]
-    for names in dict.fromkeys((tuple(lacking), tuple(lacking[:1]), tuple(lacking[1:]))):
+    # One node stands for each site, so that the order of the nodes favours no site.
+    firsts = {node.site: node.name for node in reversed(cluster.nodes) if node.name in lacking}
+    singles = [(name,) for name in lacking if name in firsts.values()]
+    all_but_one = (tuple(name for name in lacking if name not in single) for single in singles)
+    for names in dict.fromkeys((tuple(lacking), *singles, *all_but_one)):
         if names:
             nodes = tuple(replace(n, votes=1) if n.name in names else n for n in cluster.nodes)
             text = f"give {enumerated(names)} a vote"
@@ -208,11 +212,12 @@ def more_nodes(cluster: Cluster, risks: Sequence[Risk] = ()) -> Iterator[Decisio
     over automatically. Storage Spaces Direct needs sites of equal size."""
     manual = manual_sites(cluster) if cluster.pool is None else ()
     sizes = Counter(node.site for node in cluster.nodes if node.site not in manual)
+    sites = [site for site in (*(site.name for site in cluster.sites), None) if site in sizes]
     to_equal = max(sizes.values()) * len(sizes) - sizes.total()
     room = _most_nodes(cluster) - len(cluster.nodes)
     larger = cluster
     for number in range(1, min(max(2, to_equal), room) + 1):
-        smallest = min(sizes, key=sizes.__getitem__)
+        smallest = min(sites, key=sizes.__getitem__)
         sizes[smallest] += 1
         larger = _with_node_in(larger, smallest)
         is_supported = cluster.pool is None or len({*sizes.values()}) == 1
