@@ -102,6 +102,15 @@ def test_a_design_in_one_place_loses_that_place_under_any_name(files):
     assert [text.isdigit() for text in rows["Downtime, min/year"]] == [False, True, True]
 
 
+def test_a_service_that_clients_cannot_reach_has_no_finite_wait(files):
+    pair = FOUR.replace(', "C", "D"', "")
+    files[0].write_text(pair.replace("file-share", "disk"))
+    files[1].write_text(pair)
+    rows = cells(api.compare_designs(*files[:2]).to_json())
+    assert rows["A node is isolated"] == ["may be unreachable", "up"]
+    assert [text == "operator" for text in rows["Longest wait"]] == [True, False]
+
+
 def test_naming_the_only_site_is_no_regression(files):
     files[1].write_text(in_sites("HQ", "HQ", "HQ"))
     [change] = api.compare(*files[:2]).clusters

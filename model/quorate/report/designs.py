@@ -142,7 +142,11 @@ class Design:
         # A takeover finds the services wherever they can be, and what-if only where they are now.
         if cell == UP and any(one.outages for one in takeovers):
             cell = self._stranded(takeovers, is_certain=False)
-        return cell.with_answers(takeovers)
+        cell = cell.with_answers(takeovers)
+        # The estimate excuses an isolated node that keeps quorum, but no timer ends that outage.
+        impacts = (one for one in self.impacts if row_title(one) == title)
+        is_blocked = any(one.blocks_clients and not one.path_condition for one in impacts)
+        return replace(cell, wait=OPERATOR) if cell.wait and is_blocked else cell
 
     @cached_property
     def estimates(self) -> dict[str, Cell]:
@@ -239,7 +243,7 @@ class Design:
                 outages.append((size, f'"{impact.fault.step}" can {harm}'))
         for title, cell in self.faults.items():
             if cell.wait == OPERATOR:
-                outages.append((1, f'"{title}" causes an outage'))
+                outages.append((1, f'"{title}" can cause an outage'))
         return min(outages, key=lambda outage: outage[0], default=None)
 
     def _worst(self, impacts: Sequence[Impact]) -> Cell:
