@@ -7,11 +7,12 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.analysis.revision import Revision
 from quorate.checker.cross_check import _bug, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.installed import families
 from quorate.checker.objectives import takeovers_of
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Progress, Selection, solve
 from quorate.checker.takeovers import Recovery
 from quorate.families.corosync.family import Corosync
 from tests.sweeping import one_in
@@ -133,6 +134,24 @@ def test_the_review_uses_the_answers_of_its_map(tmp_path, monkeypatch):
     report = quorate.review(THREE_NODES, output=tmp_path)
     assert (report.exit_code, withdrawn(report.results)) == (3, {"survives-crash(1)"})
     assert DISAGREES in report.reviews[0].page.read_text("utf-8")
+
+
+@pytest.mark.usefixtures("wrong_what_if")
+def test_compare_uses_the_answers_of_its_table():
+    revision = Revision(quorate.load(THREE_NODES), quorate.Limits(), Progress())
+    assert (revision.design.report.exit_code, revision.contradicted) == (3, {"survives-crash(1)"})
+
+
+def test_a_link_is_compared_even_if_it_is_not_required(monkeypatch):
+    def further_takeovers(*arguments):
+        return [replace(one, outages=roles) for one in original(*arguments)]
+
+    path = FAMILIES / "windows" / "examples" / "stretched-cluster.toml"
+    loaded = quorate.load(path)
+    original, roles = type(loaded.family).further_takeovers, loaded.config.cluster.group_names
+    monkeypatch.setattr(type(loaded.family), "further_takeovers", further_takeovers)
+    name = next(c.name for c in Selection.of(loaded).claims() if "can-run-after-cut" in c.name)
+    assert {result.verdict for result in quorate.check(path, claims=[name]).results} == {"unknown"}
 
 
 STRICT_PAIR = """

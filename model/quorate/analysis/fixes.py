@@ -86,6 +86,8 @@ class _Comparer:
             self.original = replace(self.original, known=before, spared_nodes=spared)
         loaded = replace(self.original.loaded, config=config)
         changed = replace(self.original, loaded=loaded, known=after)
+        if changed.contradicted - self.original.contradicted:
+            return True
         return any(one.mark is Mark.FAIL for one in regressions(self.original, changed))
 
 

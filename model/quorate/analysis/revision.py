@@ -9,6 +9,7 @@ from typing import Any
 
 from quorate.analysis.availability import estimated
 from quorate.checker.comparison import Comparison, by_title, changed_lines
+from quorate.checker.cross_check import Contradicted, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import SingleFault
@@ -19,9 +20,10 @@ from quorate.checker.results import Mark, Result
 from quorate.checker.selection import Progress, Selection, solve
 from quorate.checker.takeovers import Takeover
 from quorate.errors import InputError, QuorateError
+from quorate.families.kit.takeovers import with_simulated
 from quorate.report.design_cells import DATA_CELLS, OPERATOR, UNKNOWN, Cell
 from quorate.report.designs import Design
-from quorate.report.faults import Fault, Faults, answers_to, double_crashes, single_faults
+from quorate.report.faults import Answers, Fault, Faults, answers_to, double_crashes, single_faults
 from quorate.report.impact import Impact
 from quorate.report.reports import Checked, placed
 from quorate.report.text.availability import Availability
@@ -49,7 +51,7 @@ class Revision:
     @cached_property
     def checked(self) -> Checked:
         if self.known is not None:
-            return Checked(self.loaded, self.known)
+            return Checked(self.loaded, self._cross_checked(self.known))
         return self._check(Selection.of(self.loaded))
 
     @cached_property
@@ -81,8 +83,18 @@ class Revision:
         return None
 
     def _check(self, selection: Selection) -> Checked:
-        results = solve(selection, self.limits, self.progress)
+        results = self._cross_checked(solve(selection, self.limits, self.progress))
         return Checked(selection.noted(self.loaded, results), placed(self.loaded, results))
+
+    def _cross_checked(self, results: Sequence[Result]) -> list[Result]:
+        return cross_checked(
+            self.loaded, results, lambda: with_simulated(self.takeovers, self._single_answers)
+        )
+
+    @property
+    def contradicted(self) -> set[str]:
+        """The titles of the required properties whose proofs an outcome contradicts."""
+        return {r.title for r in self.parts if r.is_promised and isinstance(r.answer, Contradicted)}
 
     @cached_property
     def layout(self) -> Layout:
@@ -100,6 +112,10 @@ class Revision:
     @cached_property
     def impacts(self) -> dict[str, Impact]:
         """The impact of each fault of a node, site, link or witness, by its `what-if` step."""
+        return self._impacts(self._single_answers)
+
+    @cached_property
+    def _single_answers(self) -> Answers:
         every = (
             fault
             for fault in single_faults(self.layout)
@@ -123,7 +139,8 @@ class Revision:
     def double_crashes(self) -> list[Impact] | None:
         """The impact of each simultaneous crash of two machines, unless some cannot be tried."""
         faults = [fault.alone for fault in double_crashes(self.layout)]
-        impacts = self._tried(faults, "two crashes at once") if len(faults) <= MOST_PAIRS else {}
+        answers = self._tried(faults, "two crashes at once") if len(faults) <= MOST_PAIRS else {}
+        impacts = self._impacts(answers)
         return [*impacts.values()] if len(impacts) == len(faults) else None
 
     @property
@@ -180,9 +197,11 @@ class Revision:
         except QuorateError as error:
             return Availability(self.loaded, "", reason=str(error))
 
-    def _tried(self, faults: Sequence[Faults], what: str) -> dict[str, Impact]:
+    def _tried(self, faults: Sequence[Faults], what: str) -> Answers:
         with self.progress.doing(f"trying {what}"):
-            answers = answers_to(self.loaded, faults, self.limits.processes, inf)
+            return answers_to(self.loaded, faults, self.limits.processes, inf)
+
+    def _impacts(self, answers: Answers) -> dict[str, Impact]:
         return {
             fault.step: Impact.of(fault, answer, self.layout)
             for (fault,), answer in answers.items()

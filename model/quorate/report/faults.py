@@ -1,7 +1,7 @@
 """Lists the single faults of a cluster, and asks `what-if` for their effects."""
 
 import enum
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import combinations
@@ -52,6 +52,8 @@ class Fault:
 
 
 Faults: TypeAlias = tuple[Fault, ...]
+Answers: TypeAlias = Mapping[Faults, WhatIf | str]
+"""A text in place of an answer says why the faults cannot happen."""
 
 
 class Fate(enum.Enum):

@@ -1,6 +1,6 @@
 """Asks `what-if` for the wait and the data loss after each single fault of a cluster."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations
 from typing import Any, cast
@@ -15,7 +15,7 @@ from quorate.errors import InputError
 from quorate.families.kit import promises
 from quorate.families.kit.cluster import Cluster
 from quorate.families.kit.steps import AtOnce
-from quorate.report.faults import Fault, Faults, single_faults
+from quorate.report.faults import Answers, Fault, single_faults
 from quorate.report.text.what_if import FinalStep, Simulator, WhatIf
 from quorate.report.topology import hosts_of
 from quorate.text import written
@@ -129,9 +129,7 @@ def _recovery(cluster: Cluster, kind: FaultKind, fault: Fault) -> Recovery:
     return Recovery.AUTOMATIC if is_required.get(kind) else Recovery.NOT_REQUIRED
 
 
-def with_simulated(
-    estimated: Sequence[Takeover], answers: Mapping[Faults, WhatIf | str]
-) -> list[Takeover]:
+def with_simulated(estimated: Sequence[Takeover], answers: Answers) -> list[Takeover]:
     """Add the answers that `what-if` has given for single faults, to compare both with proofs."""
     by_step, simulated = {takeover.step: takeover for takeover in estimated}, []
     for faults, answer in answers.items():

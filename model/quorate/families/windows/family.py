@@ -153,6 +153,10 @@ class Windows(Family[Imported]):
         return [steps[0] for _, steps in config.requirements.what_if if len(steps) == 1]
 
     def further_takeovers(self, loaded: Loaded[Imported], kind: str) -> Iterable[Takeover]:
+        if kind == "lose-link":
+            from quorate.families.windows.takeovers import Takeovers
+
+            return Takeovers(loaded).all(required_only=False, kind=kind)
         from quorate.families.kit.takeovers import further_takeovers
 
         return further_takeovers(loaded, self.layout(loaded.config), kind)

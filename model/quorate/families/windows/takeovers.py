@@ -104,14 +104,17 @@ class Takeovers:
         self._waits, self._losses = Waits(loaded.config), Losses(loaded)
         self._survivors = Survivors(self._cluster, loaded.config.exposure)
 
-    def all(self, *, required_only: bool) -> Iterator[Takeover]:
+    def all(self, *, required_only: bool, kind: str = "") -> Iterator[Takeover]:
         unmodelled = (row.reason for row in self._config.unmodelled if row.affects_membership)
         doubt = next(unmodelled, "").removeprefix("not checked, because ")
         doubt = doubt or self._loaded.why_survival_is_unknown or ""
         unknown = {"": DataAnswer(DataLoss.UNKNOWN, doubt)}
         for fault in self._faults():
             recovery = self._recovery(fault)
-            if required_only and recovery is Recovery.NOT_REQUIRED:
+            if (required_only and recovery is Recovery.NOT_REQUIRED) or kind not in {
+                "",
+                fault.kind,
+            }:
                 continue
             takeover = Takeover(fault.kind, fault.step, fault.title, recovery, Wait(unknown=doubt))
             yield replace(takeover, losses=unknown) if doubt else self._answered(takeover, fault)

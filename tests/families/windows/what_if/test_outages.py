@@ -27,9 +27,10 @@ def test_an_outage_has_no_number(text, step):
     assert "until the fault is repaired" in next(outcome.takeover_lines())
 
 
-def test_the_wait_of_other_roles_names_the_exception():
+def test_the_timers_of_the_other_roles_have_no_total():
     [alone] = answer(cluster(MOVING), "crash M1").to_json()["outcomes"]
     [both] = answer(cluster(MOVING, STUCK), "crash M1").to_json()["outcomes"]
     assert (alone["needs_operator"], both["needs_operator"]) == (False, True)
     assert alone["wait"]["most_seconds"] > 0
-    assert both["wait"] == {**alone["wait"], "except": ["Stuck"]}
+    assert (both["wait"]["most_seconds"], both["wait"]["parts"]) == (None, alone["wait"]["parts"])
+    assert "Stuck" in both["wait"]["unknown"]

@@ -73,16 +73,19 @@ def storage_replication(cluster: Cluster, group: Group) -> Iterator[Decision]:
 def _replicating(cluster: Cluster, storage: Sequence[Storage]) -> Iterator[Decision]:
     """For each site, give it the copies that it lacks. Only a manual site can do with a lag."""
     for site in (site.name for site in cluster.sites if cluster.nodes_in(site.name)):
-        nodes, is_manual = cluster.nodes_in(site), site in manual_sites(cluster)
-        mode = Replication.ASYNCHRONOUS if is_manual else Replication.SYNCHRONOUS
-        single = (r for r in storage if len(r.sites) == 1 and (is_manual or not r.standby_sites))
+        # The copies in one site must not mix the modes (rule SR3).
+        has_synchronous_copy = any(site in row.sites and row.sites[1:] for row in storage)
+        nodes = cluster.nodes_in(site)
+        may_lag = site in manual_sites(cluster) and not has_synchronous_copy
+        mode = Replication.ASYNCHRONOUS if may_lag else Replication.SYNCHRONOUS
+        single = (r for r in storage if len(r.sites) == 1 and (may_lag or not r.standby_sites))
         new = [row.name for row in single if site not in row.all_sites]
-        lagging = [row.name for row in storage if row.standby_sites == (site,) and not is_manual]
+        lagging = [row.name for row in storage if row.standby_sites == (site,) and not may_lag]
         present = (row for row in storage if site in row.all_sites)
         unused = [r.name for r in present if {*r.reached_by, *r.standby_nodes}.isdisjoint(nodes)]
         changes = {}
         if new:
-            rationale = guidance.RECOVERY_COPY if is_manual else guidance.REPLICATION
+            rationale = guidance.RECOVERY_COPY if may_lag else guidance.REPLICATION
             changes[f"replicate {enumerated(new)} {mode.value}ly to {site}"] = rationale
         if lagging:
             text = f"switch the replication of {enumerated(lagging)} to synchronous"

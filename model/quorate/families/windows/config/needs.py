@@ -8,7 +8,6 @@ from quorate.families.windows.config.cluster import Cluster
 from quorate.families.windows.config.copies import Damage
 from quorate.families.windows.config.groups import Group
 from quorate.families.windows.config.quorum import Hold, Vote
-from quorate.families.windows.config.reach import needed_to_commit as needed_to_commit  # noqa: PLC0414
 from quorate.families.windows.config.reach import needs_after, storage_needs
 from quorate.families.windows.config.versions import DynamicVotes
 

@@ -6,7 +6,8 @@ from dataclasses import replace
 from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.families.windows.config import Cluster, Fault, Group, Requirements
 from quorate.families.windows.config.copies import Copy, Damage, Store, stores_of
-from quorate.families.windows.config.needs import needed_to_commit, needs_of
+from quorate.families.windows.config.needs import needs_of
+from quorate.families.windows.config.reach import needed_to_commit
 from quorate.families.windows.config.recovery_sites import disasters, each_site
 from quorate.families.windows.config.steps import stranding_nodes
 from quorate.families.windows.names import (

@@ -35,7 +35,7 @@ from quorate.families.windows.what_if.moves import move_conditions, move_violati
 from quorate.families.windows.what_if.outcomes import History, Moved, Outcomes, Running
 from quorate.families.windows.what_if.overlaps import Overlap, overlaps
 from quorate.families.windows.what_if.picture import picture
-from quorate.families.windows.what_if.roles import FORCED, Location, Roles
+from quorate.families.windows.what_if.roles import DISK_FAILOVER, FORCED, Location, Roles
 from quorate.families.windows.what_if.witness_hosts import WitnessHost, combined, witness_hosts
 from quorate.report.text.what_if import (
     FinalStep,
@@ -62,7 +62,6 @@ _IN_SNAPSHOT = {
 }
 _NO_FAULTS = {StepKind.DRAIN, StepKind.RESUME, StepKind.MOVE, StepKind.FORCE}
 _UNTIMED = {StepKind.KILL, StepKind.FAIL, StepKind.STALL_DISK}
-_STAYS_DOWN = Wait(unknown="the outage lasts until the fault is repaired or an operator intervenes")
 _NEVER_IDLE = {
     StepKind.DRAIN,
     StepKind.RESUME,
@@ -148,7 +147,7 @@ class _Answer:
     def whole(self, texts: Sequence[str]) -> WhatIf:
         ends = self.outcomes.ends
         questions = (c.question for keys in ends.values() for c in self.outcomes.choices(keys[0]))
-        outcomes = [self._with_outages(self._outcome(running)) for running in ends]
+        outcomes = [*map(self._outcome, ends)]
         of_waits = (c for o in outcomes if o.wait for c in self._waits.conditions(o.wait))
         return WhatIf(
             self.loaded,
@@ -405,19 +404,6 @@ class _Answer:
             votes=[*dict.fromkeys(count for seen in situations for count in seen.vote_counts())],
         )
 
-    def _with_outages(self, outcome: WhatIfOutcome) -> WhatIfOutcome:
-        """Keep the wait from promising an end to an outage that no timer ends."""
-        members, wait = {node for nodes in outcome.running for node in nodes}, outcome.wait
-        has_volumes = bool(outcome.services or outcome.has_storage)
-        is_serving = has_volumes and not members <= self.script.faulty[-1].isolated
-        data: dict[str, Any] = {"needs_operator": bool(outcome.outages) or not is_serving}
-        if wait and not is_serving:
-            wait = _STAYS_DOWN
-        elif wait and outcome.outages:
-            of_others = wait if wait.parts else _STAYS_DOWN
-            data["wait"] = {**of_others.to_json(), "except": [*filter(None, outcome.outages)]}
-        return replace(outcome, wait=wait, data={**outcome.data, **data})
-
     def _summary(self, running: Running, locations: Mapping[str, Location]) -> str:
         """Say which nodes run, and whether the roles that were moved are online."""
         states = {True: "is online", False: "is offline", None: "may be offline"}
@@ -554,7 +540,8 @@ class _Answer:
         is_orderly = step.kind in {StepKind.SHUTDOWN, StepKind.STOP}
         regroup = Regroup(members, lost, lost - step.after.off - step.after.frozen, is_orderly)
         moved = (group for group in online if group.auto_start and roles.has_restarted(group))
-        doubts = (Wait(unknown=at.why) for at in locations.values() if lost and not at.is_modelled)
+        reasons = (location.why for location in locations.values() if not location.is_modelled)
+        doubts = (Wait(unknown=why) for why in reasons if lost or why == DISK_FAILOVER)
         return Wait.either([self._waits.after(regroup, moved), *doubts])
 
     def _transients(self, running: Running) -> tuple[list[Violation], list[str]]:

@@ -45,7 +45,7 @@ _NO_COMMITS = (
     "it cannot commit until another synchronous replica runs, or an operator lowers "
     "REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT"
 )
-_DISK_FAILOVER = (
+DISK_FAILOVER = (
     "its owner can lose the links to its disk, and quorate does not model the failover to a node "
     "that still reaches the disk"
 )
@@ -213,6 +213,9 @@ class Roles:
             return Location(places, online, _NO_INSTANCE)
         if status is Status.CROWDED and self.is_pinned(group):
             return Location(places, online, _NO_PARTNER)
+        if is_rule and statuses == {Status.ONLINE, Status.CROWDED}:
+            # The role is online in one reading of the rule, and a proof covers each reading.
+            return Location(places, None, _RULE, is_modelled=False)
         return Location(places, online, _RULE if is_rule else status.value)
 
     def _placed(self, group: Group) -> Location:
@@ -220,8 +223,8 @@ class Roles:
         if location.online is False:
             return location
         obstacles = [*self._obstacles(group, location.nodes)]
-        if location.online and {*obstacles} == {(_DISK_FAILOVER, False)}:
-            return Location(frozenset(), None, _DISK_FAILOVER, is_modelled=False)
+        if location.online and {*obstacles} == {(DISK_FAILOVER, False)}:
+            return Location(frozenset(), None, DISK_FAILOVER, is_modelled=False)
         for why, is_certain in obstacles:
             if is_certain:
                 return Location(location.owners, False, why)
@@ -310,7 +313,7 @@ class Roles:
         if is_unreachable(storage, disconnected):
             return "its storage is on the other side of the network partition", False
         needs = storage_needs(cluster, storage, tuple(owners), damage, disconnected)
-        return _DISK_FAILOVER if any(need.reason is NeedKind.DISK for need in needs) else "", False
+        return DISK_FAILOVER if any(need.reason is NeedKind.DISK for need in needs) else "", False
 
     def across_partition(self, members: frozenset[str]) -> SitePairs:
         """The isolation of another node does not cut the members off from that node's site."""
