@@ -119,7 +119,9 @@ def _moves(config: _C) -> Iterator[Edit[_C]]:
     for site in config.sites:
         voters = [voter for voter in config.voters if voter.host in config.nodes_in(site.name)]
         if len(voters) >= config.majority:
-            yield _moved(larger, voters[-1], host, where)
+            # Only the failure domains tell the voters of one site apart.
+            kinds = {tuple(v.host in risk.nodes for risk in config.risks): v for v in voters}
+            yield from (_moved(larger, voter, host, where) for voter in kinds.values())
 
 
 def _moved(config: _C, old: EtcdMember, host: str, where: str, what: str = "etcd") -> Edit[_C]:
