@@ -9,6 +9,7 @@ import quorate
 from quorate.checker.batch import decide_batch
 from quorate.checker.installed import default_family
 from quorate.checker.query import queries_about
+from quorate.families.windows.advice.group_decisions import about_group
 from quorate.families.windows.availability.estimates import estimate
 from quorate.families.windows.config import Failing
 from quorate.families.windows.config.needs import data_lost_with
@@ -263,3 +264,9 @@ def test_a_site_that_wins_a_file_share_reaches_the_storage_beside_it(witness, ou
     claims = role_claims(loaded.config.cluster, loaded.config.requirements)
     [claim] = (claim for claim in claims if claim.name == "can-run-after-partition(1)")
     assert all({0, 1} & {*nodes} for nodes in claim.make_property.needed) == (not outages)
+
+
+def test_remote_storage_is_replicated_before_an_owner_is_added():
+    cluster = load(LAYOUTS["remote-share"].text({"G": CUT_OFF_OWNERS}, ())).config.cluster
+    decisions = "\n".join(decision.text for decision in about_group(cluster, cluster.groups[0]))
+    assert decisions.index("synchronously to A") < decisions.index("N3")

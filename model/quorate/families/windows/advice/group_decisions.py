@@ -72,13 +72,21 @@ def about_group(cluster: Cluster, group: Group, risks: Sequence[Risk] = ()) -> I
     for number, resource in enumerate(group.resources):
         yield from _about_resource(cluster, place, number, resource)
     yield from _separate_instances(cluster, group)
+    # With a further owner, the present owners would still depend on the link to their storage.
+    home_sites = {node.site for node in cluster.nodes if node.name in cluster.can_run(group)}
+    is_storage_remote = any(
+        home_sites.isdisjoint(row.sites) for row in cluster.storage_of(group) if row.sites
+    )
+    if is_storage_remote:
+        yield from storage_replication(cluster, group)
     if group.automatic_failover_set:
         yield from _more_replicas(cluster, place, group, risks)
     elif not group.has_replicas:
         yield from _more_owners(cluster, place, group)
         yield from _where_whole(cluster, place, group)
     yield from replica_decisions(cluster, group, _instance_nodes(cluster, group))
-    yield from storage_replication(cluster, group)
+    if not is_storage_remote:
+        yield from storage_replication(cluster, group)
     if group.failover_threshold is not None:
         yield Decision(
             f"reset the failover threshold of {group.name} to its default",
