@@ -50,8 +50,8 @@ def cross_checked(
         known += _further_links(loaded, known)
     if not any(map(_is_harmful, known)):
         return [*results]
-    accepted = [result.claim for result in results if result.accepted]
-    judged = {proof.query: _judged(loaded, proof, known, accepted) for proof in proofs}
+    refuted = [r for r in results if r.is_claim and r.counterexample is not None]
+    judged = {proof.query: _judged(loaded, proof, known, refuted) for proof in proofs}
     withdrawn = [result.claim for result in judged.values() if result.is_undecided]
     unproved = {name for claim in withdrawn for name in (claim.name, *claim.implies)}
 
@@ -85,15 +85,21 @@ def _is_harmful(outcome: Takeover) -> bool:
 
 
 def _judged(
-    loaded: Loaded[Any], proof: Result, outcomes: Sequence[Takeover], accepted: Sequence[Claim]
+    loaded: Loaded[Any], proof: Result, outcomes: Sequence[Takeover], refuted: Sequence[Result]
 ) -> Result:
     """Return the proof, UNKNOWN, or a proof that excepts the outages which the user accepts."""
     claim, exceptions = proof.claim, []
     for outcome, harm in objections(proof, outcomes):
+        findings = [
+            result
+            for result in refuted
+            if result.claim.about in {"", claim.about} and _covers(result.claim, outcome)
+        ]
+        if claim.provided and any(one.claim.name == claim.provided.decided_by for one in findings):
+            continue  # The routes agree that this fault breaks the proof's condition.
         event = f"{harm} if {outcome.clause}"
         omitted = enumerated([*loaded.family.left_out(loaded.config, claim)], "or")
-        is_accepted = any(c.about in {"", claim.about} and _covers(c, outcome) for c in accepted)
-        if not (omitted and is_accepted):
+        if not (omitted and any(one.accepted for one in findings)):
             reason = f"{event}; the proof does not cover {omitted}" if omitted else _bug(event)
             answer = Contradicted(reason, MODEL)
             return replace(proof, answer=answer, certificate={}, decided_as=None, refused="")

@@ -269,4 +269,4 @@ def test_a_site_that_wins_a_file_share_reaches_the_storage_beside_it(witness, ou
 def test_remote_storage_is_replicated_before_an_owner_is_added():
     cluster = load(LAYOUTS["remote-share"].text({"G": CUT_OFF_OWNERS}, ())).config.cluster
     decisions = "\n".join(decision.text for decision in about_group(cluster, cluster.groups[0]))
-    assert decisions.index("synchronously to A") < decisions.index("N3")
+    assert decisions.index("synchronously to A") < decisions.index("possible owner")

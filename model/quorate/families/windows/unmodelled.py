@@ -153,12 +153,13 @@ def left_out(cluster: Cluster, claim: Claim) -> Iterator[str]:
             yield "the synchronous secondaries that commits require"
         if role.hosted_by:
             yield "the instance that hosts the primary replica"
+        if cluster.pool:
+            yield "the storage pool"
         if not claim.name.startswith("can-run-"):
             return
         # These claims say that a suitable node remains, but do not move the role there.
         owners = role.possible_owners(cluster.may_belong)
         applies = {
-            "the storage pool": cluster.pool,
             "the role's storage": claim.name.endswith("-site") and cluster.storage_of(role),
             "anti-affinity": cluster.enforced_anti_affinity and cluster.rivals(role),
             "the other roles that it needs": cluster.start_conditions(role.name)
