@@ -111,7 +111,8 @@ def test_the_check_is_unknown_and_has_no_certificate(tmp_path, names):
 
 
 @pytest.mark.usefixtures("wrong_estimate")
-def test_the_audit_is_unknown(tmp_path):
+def test_the_advice_and_the_audit_are_unknown(tmp_path):
+    assert quorate.advise(THREE_NODES).exit_code == 3
     shutil.copy(THREE_NODES, tmp_path / "corosync.conf")
     assert quorate.audit(tmp_path, output=tmp_path / "out").exit_code == 3
 

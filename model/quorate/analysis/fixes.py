@@ -1,7 +1,7 @@
 """Runs the search for fixes, and holds every candidate to the rule of `compare`."""
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Any
 
@@ -65,10 +65,10 @@ def find_advice(
     is_doubted = why_unproved(map(Qualifier.of, loaded.doubts)) is not None
     known = None if is_doubted or known is None else [replace(r, doubts=()) for r in known]
     progress = progress or Progress()
-    original = Revision(replace(loaded, notes=()), limits, progress)
-    request = Request(loaded, limits, known, until, progress, _Comparer(original).is_worse)
+    comparer = _Comparer(Revision(replace(loaded, notes=()), limits, progress))
+    request = Request(loaded, limits, known, until, progress, comparer.is_worse)
     with keeping_workers(), progress.doing("searching for fixes"):
-        advice = search(request)
+        advice = _with_remaining_doubts(search(request), comparer.contradicted)
         return with_objectives(_without_doubted_proofs(advice) if is_doubted else advice, request)
 
 
@@ -77,6 +77,8 @@ class _Comparer:
     """Compares candidates with the `original` cluster, whose faults are simulated only once."""
 
     original: Revision
+    contradicted: dict[Any, set[str]] = field(default_factory=dict)
+    """For each candidate, the properties whose proofs an outcome contradicts."""
 
     def is_worse(self, config: Any, before: Sequence[Result], after: Sequence[Result]) -> bool:
         if self.original.known is None:
@@ -86,9 +88,23 @@ class _Comparer:
             self.original = replace(self.original, known=before, spared_nodes=spared)
         loaded = replace(self.original.loaded, config=config)
         changed = replace(self.original, loaded=loaded, known=after)
+        self.contradicted[config] = changed.contradicted
         if changed.contradicted - self.original.contradicted:
             return True
         return any(one.mark is Mark.FAIL for one in regressions(self.original, changed))
+
+
+def _with_remaining_doubts(advice: Advice, contradicted: Mapping[Any, set[str]]) -> Advice:
+    """Leave only those properties undecided that are still undecided after some repair."""
+    if not advice.repairs:
+        return advice
+    repairs = tuple(
+        replace(repair, unsettled=(*repair.unsettled, *sorted(contradicted.get(repair.config, ()))))
+        for repair in advice.repairs
+    )
+    remaining = {title for repair in repairs for title in repair.unsettled}
+    undecided = {why: titles for why, titles in advice.undecided.items() if remaining & {*titles}}
+    return replace(advice, repairs=repairs, undecided=undecided)
 
 
 def _without_doubted_proofs(advice: Advice) -> Advice:

@@ -10,8 +10,10 @@ from typing import Any, NamedTuple, Protocol, TypeAlias, runtime_checkable
 from quorate.checker.budget import NO_TIME, Budget
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.comparison import Comparison, by_title, changed_lines
+from quorate.checker.cross_check import cross_checked
 from quorate.checker.failures import attempted
 from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
+from quorate.checker.objectives import takeovers_of
 from quorate.checker.parallel.run import Limits
 from quorate.checker.qualifiers import Qualifier, qualifiers
 from quorate.checker.query import QueryKind
@@ -229,7 +231,7 @@ def search(request: Request) -> Advice:
     everything = Selection(family, loaded.config)
     if known is None or not _is_complete(everything, known):
         known = solve(everything, limits, progress, shared=shared)
-    advice = without_search(loaded, known)
+    advice = starting_advice(request, known)
     if not has_edits(loaded) and (advice.failing or not any(family.precautions(loaded.config))):
         return replace(advice, tried=NO_EDITS, not_finished=())
 
@@ -455,6 +457,14 @@ def _is_broken_again(claim: Claim, old: Result) -> bool:
 def has_edits(loaded: Loaded[Any]) -> bool:
     """Whether there is anything for `search` to try."""
     return isinstance(loaded.family, Adviser) or any(True for _ in _edited(loaded))
+
+
+def starting_advice(request: Request, results: Sequence[Result]) -> Advice:
+    """Say what fails or is undecided, as `check` does. A failing check has said that already."""
+    loaded = request.loaded
+    if not request.limits.first_fix_within:
+        results = cross_checked(loaded, results, lambda: takeovers_of(loaded, required_only=True))
+    return without_search(loaded, results)
 
 
 def without_search(loaded: Loaded[Any], results: Sequence[Result]) -> Advice:

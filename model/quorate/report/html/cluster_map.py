@@ -19,7 +19,7 @@ from quorate.report.html.survey import Survey
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.text import abridged, capital, enumerated, escaped, number_of, shell_word, written
 
-MOST_ROLES, MOST_LINES, MOST_OUTCOMES = 4, 8, 12
+MOST_ROLES, MOST_DETAILS, MOST_OUTCOMES = 4, 6, 12
 
 _MARKS = {Fate.RUNS: "pass", Fate.UNKNOWN: "unknown", Fate.ROLE_MAY_FAIL: "warning"}
 _FIX_VERDICTS = {Mark.PASS: "Fixed", Mark.FAIL: "Not fixed"}
@@ -279,7 +279,7 @@ def _outcome(
             outcome.hypothesis and escaped(f"Hypothetical: {outcome.hypothesis}.")
         ),
         "troubled": shared.number([*map(escaped, (*violations, *_troubled(outcome)))]),
-        "lines": shared.number(abridged([*map(escaped, _lines(outcome))], MOST_LINES)),
+        "lines": shared.number([*map(escaped, _lines(outcome))]),
         **_drawn(survey, state_after(survey.layout, faults, outcome), faults, shared),
     }
 
@@ -310,10 +310,11 @@ def _troubled(outcome: WhatIfOutcome) -> list[str]:
 
 
 def _lines(outcome: WhatIfOutcome) -> Iterator[str]:
-    """Yield the details, except those that the boxes of the nodes already show."""
+    """Yield the wait, the data answer and the first details that the nodes' boxes do not show."""
     drawn = {*map(written, outcome.states)}
     yield from outcome.takeover_lines()
-    yield from (f"{label}: {text}" for label, text in outcome.details if label not in drawn)
+    details = [f"{label}: {text}" for label, text in outcome.details if label not in drawn]
+    yield from abridged(details, MOST_DETAILS)
 
 
 def _drawn(survey: Survey, state: ClusterState, faults: Faults, shared: _Shared) -> dict[str, Any]:

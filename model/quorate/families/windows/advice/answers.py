@@ -8,6 +8,7 @@ from time import monotonic
 
 from quorate.checker.budget import Budget
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.cross_check import Contradicted
 from quorate.checker.family import Family
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import ProofFound, Query, QueryKind
@@ -124,8 +125,9 @@ class ClusterAnswers:
     _selections: dict[tuple[Cluster, str | None], Selection] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        # An unmodelled setting of this cluster may be missing in a changed one.
-        self._answers.learn(result for result in self.known or () if result.is_modelled)
+        # An unmodelled setting or an outage of this cluster may be missing in a changed one.
+        modelled = (result for result in self.known or () if result.is_modelled)
+        self._answers.learn(r for r in modelled if not isinstance(r.answer, Contradicted))
 
     def promised(self, cluster: Cluster, about: str | None = None) -> Sequence[Result]:
         """The results for what the file promises, of the original cluster or of this one. With

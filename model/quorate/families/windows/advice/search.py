@@ -8,7 +8,7 @@ from functools import cache, cached_property, partial
 from itertools import chain, filterfalse, groupby, islice
 from math import inf
 
-from quorate.checker.advice import Advice, Repair, Request, unsettled, without_search
+from quorate.checker.advice import Advice, Repair, Request, starting_advice, unsettled
 from quorate.checker.budget import NO_TIME, Budget
 from quorate.checker.claim import Acceptance, Expectation
 from quorate.checker.comparison import Comparison, by_title
@@ -62,7 +62,7 @@ def advise(request: Request) -> Advice:
         loaded.family, loaded.config, limits, request.known, progress=request.progress
     )
     before = answers.promised(loaded.config.cluster)
-    advice, search = without_search(loaded, before), Search(request, answers, by_title(before))
+    advice, search = starting_advice(request, before), Search(request, answers, by_title(before))
     answers.budget = Budget(limits.first_fix_within or inf, request.until)
     if limits.first_fix_within:
         return _with_first_fix(advice, search)
