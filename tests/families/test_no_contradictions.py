@@ -79,3 +79,23 @@ def test_the_inputs_of_the_tests_and_proofs(files):
 @given(seed=st.integers(0, 2**32))
 def test_generated_clusters(tmp_path_factory, kind, seed):
     assert_no_contradiction(generated(kind, Random(seed), tmp_path_factory.mktemp(kind)))
+
+
+@pytest.mark.parametrize(
+    "setting",
+    [
+        "property stonith-enabled=false",
+        *more(["rsc_defaults requires=quorum", "rsc_defaults requires=nothing"]),
+        *more(f"property no-quorum-policy={policy}" for policy in ("freeze", "ignore")),
+    ],
+)
+def test_a_second_instance_is_no_outage(tmp_path, setting):
+    device = "primitive pdu stonith:fence_apc params ip=pdu username=u password=p"
+    lines = ["node 1: a", "node 2: b", "node 3: c", "primitive db Dummy", device, setting]
+    (tmp_path / "lab.crm").write_text("\n".join(lines), "utf-8")
+    (tmp_path / "with.toml").write_text(
+        'sites = ["A", "B"]\nsurvives = {site = 0, partition = 1}\n'
+        'nodes = [{name="a", site="A"}, {name="b", site="A"}, {name="c", site="B"}]',
+        "utf-8",
+    )
+    assert_no_contradiction(quorate.load(tmp_path / "lab.crm", tmp_path / "with.toml"))

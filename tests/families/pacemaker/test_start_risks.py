@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.checker.objectives import Estimate
 from quorate.families import pacemaker
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
@@ -33,6 +34,9 @@ def test_a_risk_prevents_the_proof(tmp_path, old, new, reason):
     result = recovery(tmp_path, old, new)
     assert result.verdict == "unknown"
     assert reason in result.reason
+    [outcome] = quorate.what_if(tmp_path / "nfs.crm", ["crash nfs1"]).outcomes
+    assert "nfs" in outcome.outages
+    assert Estimate(quorate.load(tmp_path / "nfs.crm")).takeovers[0].outages == outcome.outages
 
 
 @pytest.mark.parametrize(("nodes", "is_proved"), [("ab", True), ("abc", False)])

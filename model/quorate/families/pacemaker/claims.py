@@ -29,7 +29,7 @@ from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
-from quorate.families.pacemaker.start_risks import missing_replicas, start_risks
+from quorate.families.pacemaker.start_risks import start_risks
 from quorate.families.pacemaker.units import Key
 from quorate.text import enumerated, written
 
@@ -455,13 +455,10 @@ def _with_start_risks(claim: Claim) -> Claim:
         losses = [frozenset({name}) for name in config.names]
     else:
         losses = [frozenset(config.names) - outcome.left for outcome in scenario.losses.outcomes]
-    risks = dict(start_risks(config, scenario.goals[0], losses))
+    risks = dict(start_risks(config, scenario.goals[0], losses, config.corosync.accepted))
     if any(risks.values()):
         claim = replace(claim, unconfirmed=(*claim.unconfirmed, _STARTS_ANYWAY))
-    doubts = chain(
-        missing_replicas(config, scenario.about, losses),
-        (reason for reason, is_accepted in risks.items() if not is_accepted),
-    )
+    doubts = (reason for reason, is_accepted in risks.items() if not is_accepted)
     return replace(claim, doubt=claim.doubt or next(doubts, ""))
 
 

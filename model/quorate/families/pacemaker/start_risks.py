@@ -9,7 +9,7 @@ The placement spec assumes that every start succeeds, so these risks limit the p
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
-from quorate.families.kit.cluster import Nodes
+from quorate.families.kit.cluster import Accepted, Nodes
 from quorate.families.kit.steps import Undecided
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.losses import stores_of
@@ -20,7 +20,9 @@ from quorate.families.pacemaker.units import Key
 from quorate.text import number_of, written
 
 
-def start_risks(config: Config, goal: Key, losses: Sequence[Nodes]) -> Iterator[tuple[str, bool]]:
+def start_risks(
+    config: Config, goal: Key, losses: Sequence[Nodes], acceptances: Sequence[Accepted]
+) -> Iterator[tuple[str, bool]]:
     """Yield why the goal, or what it requires, may fail to start after one of the `losses`.
 
     Each reason comes with whether the user has accepted the finding that reports it.
@@ -28,10 +30,10 @@ def start_risks(config: Config, goal: Key, losses: Sequence[Nodes]) -> Iterator[
     required = scheduler_of(config).required([goal])
     for name in dict.fromkeys(config.resource[key.primitive].name for key in required):
         accepted = {
-            entry.claim
-            for entry in config.corosync.accepted
-            if entry.group.casefold() in {"", name.casefold()}
+            entry.claim for entry in acceptances if entry.group.casefold() in {"", name.casefold()}
         }
+        for reason in _missing_replicas(config, name, losses):
+            yield reason, False
         for reason in _missing_orders(config, name):
             yield reason, "online-needs-dependencies" in accepted
         for user, used in _missing_colocations(config, name):
@@ -40,9 +42,11 @@ def start_risks(config: Config, goal: Key, losses: Sequence[Nodes]) -> Iterator[
                 yield reason, "runs-with-dependencies" in accepted
 
 
-def is_fully_constrained(config: Config, name: str) -> bool:
-    """Whether constraints start the resource after everything that it uses, on the same node."""
-    return not (_missing_orders(config, name) or _missing_colocations(config, name))
+def starts_after_crash(config: Config, name: str) -> bool:
+    """Whether the resource has no risk after the loss of one node, without simulating that."""
+    crashes = [frozenset({node}) for node in config.names]
+    lacks_constraint = _missing_orders(config, name) or _missing_colocations(config, name)
+    return not (lacks_constraint or any(_missing_replicas(config, name, crashes)))
 
 
 @lru_cache(maxsize=1024)
@@ -77,7 +81,7 @@ def _why_apart(config: Config, user: Key, used: Key, lost: Nodes) -> str:
     return f"it may be placed where {written(used.primitive)} is not {state}"
 
 
-def missing_replicas(config: Config, name: str, losses: Sequence[Nodes]) -> Iterator[str]:
+def _missing_replicas(config: Config, name: str, losses: Sequence[Nodes]) -> Iterator[str]:
     """Yield why the resource may restart on a node that has not replicated its data (D2)."""
     scheduler = scheduler_of(config)
     for store in stores_of(config).get(name, ()):

@@ -15,7 +15,7 @@ from quorate.families.pacemaker.fencing.settings import Kind
 from quorate.families.pacemaker.losses import data_conditions, is_shared, losses_of, stores_of
 from quorate.families.pacemaker.note_types import BMC_HAS_POWER
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.start_risks import is_fully_constrained
+from quorate.families.pacemaker.start_risks import starts_after_crash
 from quorate.families.pacemaker.waits import takeover_wait
 
 
@@ -44,7 +44,7 @@ def _can_spare_a_node(config: Config) -> bool:
             and scheduler.requires_fencing(resource.members[0])
             and not scheduler.why_unknown([goal])
             and all(len(scheduler.certain(key)) > 1 for key in needed)
-            and is_fully_constrained(config, resource.name)
+            and starts_after_crash(config, resource.name)
         ):
             return False
     return True

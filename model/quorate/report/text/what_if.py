@@ -7,7 +7,7 @@ from typing import Any, Protocol, runtime_checkable
 from quorate.checker.data_loss import DataAnswer, in_words
 from quorate.checker.family import Loaded
 from quorate.checker.layout import PartState, Stream, VoteCount
-from quorate.checker.waits import ESTIMATE, Wait
+from quorate.checker.waits import ESTIMATE, Wait, stranded
 from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, UNDECIDED, InputError, Place
 from quorate.report.reports import Diagram, Written
 from quorate.report.text.notes import brief_caveat, warnings
@@ -29,6 +29,8 @@ class Service:
     """Why `runs` is None, if quorate does not understand the service."""
     must_recover: bool = True
     """False if the configuration deliberately leaves the service down after these steps."""
+    has_instance: bool = False
+    """Whether one instance certainly runs, so that the only doubt is about a second."""
 
 
 @dataclass(frozen=True)
@@ -116,16 +118,17 @@ class WhatIfOutcome:
         lacks_storage = not (self.has_storage or self.services)
         if not self.running or self.is_cut_off or is_split or lacks_storage:
             return ("",)
-        return tuple(s.name for s in self.services if s.must_recover and not (s.runs or s.doubt))
+        down = (s for s in self.services if not (s.runs or s.has_instance or s.doubt))
+        return tuple(service.name for service in down if service.must_recover)
 
     def takeover_lines(self) -> Iterator[str]:
         """Yield the wait, its indented parts, and the data that is lost."""
         if self.wait and self.outages and ("" in self.outages or not self.wait.parts):
             yield "Wait: until the fault is repaired or an operator intervenes"
         elif self.wait:
-            is_partial = self.outages or any(service.runs is False for service in self.services)
-            proviso = ", except for what needs an operator" if is_partial else ""
-            yield f"Wait: {self.wait.text}{proviso}"
+            down = self.outages or [s.name for s in self.services if s.runs is False]
+            exception = f"{stranded(down)} may need an operator; otherwise " if down else ""
+            yield f"Wait: {exception}{self.wait.text}"
             yield from (f"  {line}" for line in self.wait.part_lines())
         for services, text in in_words(self.losses):
             yield f"Data of {services}: {text}" if services else f"Data: {text}"

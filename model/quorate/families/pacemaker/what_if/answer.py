@@ -1,6 +1,6 @@
 """Every outcome of given steps, for `quorate what-if`."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import product
@@ -182,7 +182,9 @@ def _services(config: Config, course: Course, kinds: Collection[str]) -> Iterato
     # What runs at first needs no start as long as all nodes stay as they are.
     is_whole = all(stage.ending.rings == (frozenset(config.names),) for stage in course.stages)
     may_start = not is_whole or any(kind in OWN_KINDS for kind in kinds)
-    config = course.configured(config)
+    # The cached configuration may come from an equal cluster with other acceptances.
+    acceptances, config = config.corosync.accepted, course.configured(config)
+    losses = [frozenset(config.names) - ring for ring in course.ending.rings]
     scheduler = scheduler_of(config)
     stuck = [failure for failure in course.failures if failure.reaction.effect == "stays"]
     for resource in config.resources:
@@ -201,11 +203,13 @@ def _services(config: Config, course: Course, kinds: Collection[str]) -> Iterato
         else:
             service = _service(config, resource, goal, course)
             if may_start and service.nodes and service.runs is not False:
-                service = _with_risks(config, service, goal, course.ending)
+                service = _with_risks(service, dict(start_risks(config, goal, losses, acceptances)))
             if service.runs and (stalled := course.situation.stalled.intersection(service.nodes)):
                 where = listed(config.corosync, stalled, "or")
                 risk = f"it may hang or fail on {where}, whose disk is stalled"
-                service = replace(service, text=f"{service.text}; but {risk}", runs=None)
+                service = replace(
+                    service, text=f"{service.text}; but {risk}", runs=None, has_instance=False
+                )
             yield service
 
 
@@ -219,13 +223,12 @@ def _stranded(config: Config, course: Course, services: Sequence[Service]) -> It
             yield f"{written(service.name)} may stay on {where}"
 
 
-def _with_risks(config: Config, service: Service, goal: Key, ending: Ending) -> Service:
-    losses = [frozenset(config.names) - ring for ring in ending.rings]
-    if not (risks := dict(start_risks(config, goal, losses))):
+def _with_risks(service: Service, risks: Mapping[str, bool]) -> Service:
+    if not risks:
         return service
-    is_tolerated = service.runs and all(risks.values())
+    is_tolerated = service.has_instance and all(risks.values())
     text = f"{service.text}; but {next(iter(risks))}"
-    return replace(service, text=text, runs=None, must_recover=not is_tolerated)
+    return replace(service, text=text, runs=None, has_instance=False, must_recover=not is_tolerated)
 
 
 def _is_undisturbed(config: Config, goal: Key, course: Course) -> bool:
@@ -296,7 +299,9 @@ def _service(config: Config, resource: Resource, goal: Key, course: Course) -> S
     possible = {count == 1 if is_single else count > 0 for count in range(least, most + 1)}
     runs = possible.pop() if len(possible) == 1 else None
     places = [node for node in config.names if node in everywhere]
-    return Service(name, places, "; and at the same time ".join(texts), runs)
+    return Service(
+        name, places, "; and at the same time ".join(texts), runs, has_instance=least > 0
+    )
 
 
 def _is_single(resource: Resource, goal: Key) -> bool:
