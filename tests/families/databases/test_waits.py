@@ -107,6 +107,7 @@ def test_the_wait_follows_the_timers(load, files, step, expected):
         (patroni(**{COMMIT: "remote_write"}), "crash db1", "unknown"),
         (SENTINEL, "crash cache1", "recent-writes"),
         (SENTINEL, "crash cache2", "none"),
+        (patroni(UNLISTED, synchronous_mode=False, pause=True), "isolate db1", "recent-writes"),
     ],
 )
 def test_the_data_answer_follows_the_replication(load, files, step, expected):

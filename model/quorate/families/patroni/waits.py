@@ -113,13 +113,24 @@ def _lost_standby(config: PatroniCluster, incident: Incident) -> Wait:
     return _with_renewal(config, incident, expiry, _cycles(config, "T9"))
 
 
+def _out_of_reach(config: PatroniCluster, incident: Incident) -> Nodes:
+    """Return the members that a manual failover on the side of the DCS would have to do without."""
+    members, situation = config.programs["patroni"] - incident.down, incident.step.after
+    for side in () if incident.serving else situation.partitions:
+        has_dcs = sum(voter.host in side for voter in config.voters) >= config.majority
+        if side & members and (has_dcs or (situation.isolated and not side & situation.isolated)):
+            return members - side
+    return frozenset()
+
+
 def data_loss(config: PatroniCluster, incident: Incident) -> DataAnswer:
     if config.programs["patroni"] <= incident.down:
         return EVERY_COPY
-    if not (incident.successors or incident.served & incident.down):
+    lost = incident.down | _out_of_reach(config, incident)
+    if not (incident.successors or incident.served & lost):
         return DataAnswer()
     standbys, awaited = _standbys(config, incident)
-    if len(standbys & incident.down) < awaited:
+    if len(standbys & lost) < awaited:
         why = "each commit waits for a standby"
         if not config.dynamic.synchronous_mode_strict:
             why += " as long as one is connected"
@@ -128,6 +139,8 @@ def data_loss(config: PatroniCluster, incident: Incident) -> DataAnswer:
         if "ttl" in config.unread_timers and not config.primary:
             return DataAnswer(DataLoss.UNKNOWN, "the files do not show synchronous_mode")
         why = "replication is asynchronous"
+    elif awaited and lost != incident.down:
+        why = "the failover would be forced to a replica that is not a synchronous standby"
     elif awaited:
         why = "the synchronous standbys that have them can fail with the primary"
     elif standbys:

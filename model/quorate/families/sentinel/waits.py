@@ -37,7 +37,15 @@ def data_loss(config: SentinelCluster, incident: Incident) -> DataAnswer:
     if config.programs["redis"] <= incident.down:
         return EVERY_COPY
     killed = incident.served & incident.step.after.without("redis")
-    if incident.successors or incident.served & incident.down or killed - incident.serving:
+    # An operator would replace an isolated master too, if there is a replica.
+    isolated = incident.step.after.isolated
+    is_replaced = incident.served & isolated and config.programs["redis"] - isolated
+    if (
+        incident.successors
+        or incident.served & incident.down
+        or killed - incident.serving
+        or is_replaced
+    ):
         return DataAnswer(DataLoss.RECENT_WRITES, "replication is asynchronous")
     persistences = {server.persistence for server in config.servers if server.host in killed}
     if "none" in persistences:  # R4
