@@ -111,6 +111,14 @@ def test_a_service_that_clients_cannot_reach_has_no_finite_wait(files):
     assert [text == "operator" for text in rows["Longest wait"]] == [True, False]
 
 
+def test_nodes_without_a_site_may_fail_together(files):
+    files[0].write_text(THREE.replace('"C"]', '{name = "C", site = "DR"}]') + 'sites = ["DR"]')
+    files[1].write_text(in_sites("Main", "Main", "DR"))
+    rows = cells(api.compare_designs(*files[:2]).to_json())
+    assert rows["Longest wait"] == ["unknown", "operator"]
+    assert rows["Downtime, min/year"][0].startswith("not comparable")
+
+
 def test_naming_the_only_site_is_no_regression(files):
     files[1].write_text(in_sites("HQ", "HQ", "HQ"))
     [change] = api.compare(*files[:2]).clusters
@@ -135,12 +143,13 @@ def test_the_totals_include_faults_that_no_requirement_names(files):
     [
         ("sentinel-three-hosts", ("DOWN", "no copy survives")),
         ("corosync-three-nodes.conf", ("DOWN", "unknown")),
+        ("availability-group.toml", ("DOWN", "no copy survives")),
         ("etcd-kubernetes.yaml", ("unknown", "unknown")),
         *more((name, ("DOWN", "no copy survives")) for name in ("proxmox-ceph", "hyper-v.toml")),
     ],
 )
-def test_the_loss_of_an_undeclared_site(name, answers):
-    cell = Revision(api.load(EXAMPLES[name]), api.Limits(), Progress()).loss_of_undeclared_site()
+def test_the_loss_of_an_only_site(name, answers):
+    cell = Revision(api.load(EXAMPLES[name]), api.Limits(), Progress()).loss_of_only_site()
     assert (cell.text, cell.data.text) == answers
 
 

@@ -76,8 +76,10 @@ def _columns(names: Sequence[str], revisions: Sequence[Revision]) -> Iterator[De
     titles = {row: site_title(filter(None, (own.get(row) for own in pairings))) for row in rows}
     for name, revision, pairing in zip(names, revisions, pairings, strict=True):
         site_titles = {site: titles[row] for row, site in pairing.items()}
-        loss = revision.loss_of_undeclared_site() if None in site_titles else None
-        yield replace(revision.design, name=name, site_titles=site_titles, undeclared_site=loss)
+        sites = {*revision.layout.sites, *(node.site for node in revision.layout.nodes)}
+        is_in_one_place = None in site_titles or (site_titles and len(sites) == 1)
+        loss = revision.loss_of_only_site() if is_in_one_place else None
+        yield replace(revision.design, name=name, site_titles=site_titles, only_site=loss)
 
 
 def _sites(layout: Layout) -> list[str | None]:

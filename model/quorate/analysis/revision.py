@@ -168,7 +168,7 @@ class Revision:
             self.estimate,
         )
 
-    def loss_of_undeclared_site(self) -> Cell:
+    def loss_of_only_site(self) -> Cell:
         """Return the effect of losing every node together with the shared storage."""
         placement = placement_of(self.loaded.family, self.loaded.config)
         unpinned = {node.name for node in self.layout.nodes if not node.machine}
@@ -181,8 +181,11 @@ class Revision:
         outcomes = answer.outcomes if isinstance(answer, WhatIf) else ()
         on_nodes = [loss for outcome in outcomes for loss in outcome.losses.values()]
         on_storage = [one.data for one in self.takeovers if one.kind == "lose-storage"]
-        data = DataAnswer.worst((on_nodes or [DataAnswer(DataLoss.UNKNOWN)]) + on_storage)
-        return Cell("DOWN", Mark.FAIL, wait=OPERATOR, data=DATA_CELLS[data.loss])
+        loss = DataAnswer.worst((on_nodes or [DataAnswer(DataLoss.UNKNOWN)]) + on_storage).loss
+        # If a named service has data, it does not matter where in the site that is.
+        if loss is not DataLoss.NONE and any(any(outcome.losses) for outcome in outcomes):
+            loss = DataLoss.ALL
+        return Cell("DOWN", Mark.FAIL, wait=OPERATOR, data=DATA_CELLS[loss])
 
     def _availability(self) -> Availability:
         if len(self.layout.nodes) > MOST_ESTIMATED:

@@ -64,20 +64,14 @@ DATA_CELLS = {
 
 
 def wait_cell(wait: Wait) -> Cell:
-    if not wait.most:
-        return UNKNOWN if wait.unknown else NO_WAIT
-    return Cell(wait.known_time, Mark.UNKNOWN if wait.unknown else Mark.NOTE, harm=(wait.most,))
+    """The known part of an unknown wait would look quicker than another design's whole wait."""
+    if wait.unknown:
+        return UNKNOWN
+    return Cell(wait.time, harm=(wait.most,)) if wait.most else NO_WAIT
 
 
 def worst_wait(cells: Sequence[Cell]) -> Cell:
-    """Return the longest of the waits, without an upper end if any of them has none."""
-    if OPERATOR in cells:
-        return OPERATOR
-    longest = max(cells, key=lambda cell: cell.harm)
-    if longest.mark is Mark.UNKNOWN or all(cell.mark is not Mark.UNKNOWN for cell in cells):
-        return longest
-    open_ended = replace(longest, text=f"{longest.text}, or longer", mark=Mark.UNKNOWN)
-    return UNKNOWN if longest == NO_WAIT else open_ended
+    return max(cells, key=lambda cell: (cell == OPERATOR, cell == UNKNOWN, cell.harm))
 
 
 def longest_wait(estimate: Estimate) -> Cell:

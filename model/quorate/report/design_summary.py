@@ -21,6 +21,7 @@ _SUBJECTS = {TAKEOVER: "the takeover time", DATA_LOSS: "data loss"}
 _DATA = {
     Mark.PASS: " without data loss",
     Mark.WARNING: " and may lose recent writes",
+    Mark.UNKNOWN: " with unknown data loss",
     Mark.FAIL: " and may lose every copy of some data",
 }
 

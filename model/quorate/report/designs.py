@@ -33,7 +33,7 @@ from quorate.report.design_cells import (
     worst_wait,
 )
 from quorate.report.design_summary import differences, objectives_sentence
-from quorate.report.faults import Fate
+from quorate.report.faults import LOSES_PATH, Fate
 from quorate.report.findings import NOUNS, Report
 from quorate.report.impact import Impact
 from quorate.report.text.availability import Availability, minutes
@@ -88,8 +88,8 @@ class Design:
     estimate: Estimate | None = None
     site_titles: Mapping[str | None, str] = field(default_factory=dict)
     """The row of each site in a table. None is the only site of a design that declares none."""
-    undeclared_site: Cell | None = None
-    """The effect of losing that site, if the other designs lose one too."""
+    only_site: Cell | None = None
+    """The effect of losing everything, if the design is in one place and the table has sites."""
 
     @property
     def placements(self) -> list[str]:
@@ -133,9 +133,17 @@ class Design:
             cells[_TITLES["lose-storage"]] = self._loss_of_storage(arrays)
         site_rows = {site_title([site]): row for site, row in self.site_titles.items() if site}
         cells = {site_rows.get(t, t): self._with_answers(t, cell) for t, cell in cells.items()}
-        if self.undeclared_site:
-            cells[self.site_titles[None]] = self.undeclared_site
+        if self.only_site:
+            cells[self.site_titles.get(None) or min(self.site_titles.values())] = self.only_site
+        elif self.site_titles and self._has_unnamed_site:
+            cells["The nodes without a site fail"] = replace(UNKNOWN, wait=UNKNOWN, data=UNKNOWN)
         return cells
+
+    @property
+    def _has_unnamed_site(self) -> bool:
+        """Whether nodes without a site may fail together. One among others fails as in a crash."""
+        unplaced = [node for node in self.layout.nodes if not node.site]
+        return len(unplaced) > 1 or len(unplaced) == len(self.layout.nodes)
 
     def _with_answers(self, title: str, cell: Cell) -> Cell:
         takeovers = [one for one in self.takeovers if _TITLES.get(one.kind, one.title) == title]
@@ -173,7 +181,7 @@ class Design:
     def omissions(self) -> frozenset[str]:
         """The kinds of faults that may stop this design, but that its downtime leaves out."""
         is_omitted = {
-            _SITES: not any(node.site for node in self.layout.nodes),
+            _SITES: self._has_unnamed_site,
             _STORAGE: self.faults.get(_TITLES["lose-storage"], UP).mark is Mark.FAIL,
             _DOMAINS: not self.layout.failure_domains,
             "partial faults": "partial_faults" not in (self.availability.data or {}),
@@ -211,10 +219,12 @@ class Design:
             yield from impact.conditions
             if impact.path_condition:
                 yield impact.path_condition
+        # Unless an impact has this condition, its cell shows the case in which the path remains.
+        loses_path = self.layout.witness and LOSES_PATH.format(self.layout.witness.name)
         for takeover in self.takeovers:
-            yield from takeover.conditions
-        if self.undeclared_site and self.undeclared_site.mark is Mark.FAIL:
-            yield "all nodes and their storage are in one site, because the files declare none"
+            yield from (condition for condition in takeover.conditions if condition != loses_path)
+        if self.only_site and self.only_site.mark is Mark.FAIL:
+            yield "all nodes and their storage are in one site, because the files name no other"
 
     @property
     def doubts(self) -> Iterator[str]:
@@ -411,7 +421,7 @@ class DesignTable:
     @property
     def doubts(self) -> list[str]:
         doubts = self._merged((*design.doubts, *design.open_answers) for design in self.designs)
-        if spread := [design.name for design in self.designs if design.undeclared_site == UNKNOWN]:
+        if spread := [design.name for design in self.designs if design.only_site == UNKNOWN]:
             doubts.append(f"the files do not show each node's site for {enumerated(spread)}")
         if manual := [design.name for design in self.designs if design.layout.manual_sites]:
             doubts.append(
