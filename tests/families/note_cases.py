@@ -566,6 +566,9 @@ WINDOWS = {
             r'"East"(?=, "West"\]\nnodes)', '{ name = "East", manual_failover = true }'
         )
     },
+    (NO_PROOF, SITE): {
+        "volume-in-one-site": STRETCHED.sub(r'(?s), "West"\]\nreplication.*', "]"),
+    },
     (NO_PROOF, "can-recover-by-hand of VM1"): {
         "mixed-replication": STRETCHED.sub(r"(volumes|writes_to) = \[", r'\g<0>"Log", ')
         .sub(r'"West"(?=\]\nnodes)', '{ name = "West", manual_failover = true }')

@@ -144,6 +144,10 @@ class Estimate:
         data = f"{when}, {worst.data.loss.text}."
         if worst.data.loss is DataLoss.NONE:
             data = "No fault that must be survived loses data."
+        elif worst.data.loss is DataLoss.ALL and "" not in worst.losses:
+            # The proofs beside this sentence may be about other services.
+            losers = [name for name, data in worst.losses.items() if data.loss is DataLoss.ALL]
+            data = f"{when}, {worst.data.loss.text} for {enumerated(abridged(losers, 3))}."
         elif worst.data.loss is DataLoss.UNKNOWN:
             data = f"Data loss is {worst.data.text}."
         outages = (f"{_outage(takeover)}." for takeover in stranded)

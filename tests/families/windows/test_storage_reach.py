@@ -253,17 +253,17 @@ def test_a_link_that_only_storage_uses_has_a_certificate(tmp_path):
     assert quorate.recheck(tmp_path / "out", against=file).exit_code == 0
 
 
-@pytest.mark.parametrize(("witness", "outages"), [("file-share", ()), ("disk", ("G",))])
-def test_a_site_that_wins_a_file_share_reaches_the_storage_beside_it(witness, outages):
+@pytest.mark.parametrize("witness", ["file-share", "disk"])
+def test_a_site_that_wins_the_witness_reaches_the_storage_beside_it(witness):
     text = Layout("AAB", witness).text({"G": Role(NODES, (Store(("C",)),))}, ())
     loaded = load(text + '\n[[nodes]]\nname = "N4"\nsite = "B"')
     takeovers = {t.step: t for t in WINDOWS.takeovers(loaded, required_only=False)}
-    assert takeovers["split A"].outages == outages
+    assert takeovers["split A"].outages == ()
     answer = WINDOWS.what_if(loaded, [FinalStep("split A")], now=False)
-    assert {name for outcome in answer.outcomes for name in outcome.outages} == {*outages}
+    assert {name for outcome in answer.outcomes for name in outcome.outages} == set()
     claims = role_claims(loaded.config.cluster, loaded.config.requirements)
     [claim] = (claim for claim in claims if claim.name == "can-run-after-partition(1)")
-    assert all({0, 1} & {*nodes} for nodes in claim.make_property.needed) == (not outages)
+    assert all({0, 1} & {*nodes} for nodes in claim.make_property.needed)
 
 
 def test_remote_storage_is_replicated_before_an_owner_is_added():

@@ -299,7 +299,7 @@ NOTES = {
     ),
     "volume-in-one-site": NoteType(
         "A shared volume does not survive the loss of a site, and the input lists no role.",
-        NoEffect("without roles, no property depends on the volume"),
+        Undecided(("survives-site",), "no role that must outlive a site uses its local volumes"),
         "Replicate the volume, and list the roles that use it.",
     ),
     "listener-owners": NoteType(

@@ -378,7 +378,8 @@ class Takeovers:
             for need in roles.needs(self._cluster, fault.damage, disconnected):
                 is_disk = need.reason is NeedKind.DISK
                 if is_disk and regroup.members.intersection(roles.owners).difference(need.nodes):
-                    yield NO_FORMULA  # The owner may stay a member, but lose its disk.
+                    owner = f"an owner of {written(role.name)} that loses the links to its disk"
+                    yield Wait(unknown=f"quorate does not model the failover from {owner}")
             if regroup.lost.isdisjoint(roles.owners):
                 continue
             if role.apart_by_rule and self._is_crowded(roles, regroup.members):

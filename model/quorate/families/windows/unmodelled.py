@@ -151,7 +151,7 @@ def left_out(cluster: Cluster, claim: Claim) -> Iterator[str]:
     for role in cluster.groups_named([claim.about]):
         if role.required_secondaries:
             yield "the synchronous secondaries that commits require"
-        if role.hosted_by:
+        if cluster.groups_named(role.hosted_by):
             yield "the instance that hosts the primary replica"
         if cluster.pool:
             yield "the storage pool"

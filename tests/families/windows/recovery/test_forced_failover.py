@@ -106,6 +106,13 @@ def test_mixed_replication_is_not_proved_recoverable(tmp_path, kind, data, log):
         assert outcome(path, step)["data"]["loss"] == NONE.value
 
 
+@pytest.mark.parametrize("kind", ["SQL Server", "Generic Service", "Generic Application"])
+@pytest.mark.parametrize("named", [[], ["Data"], ["Log"], ["Data", "Log"]], ids=str)
+def test_naming_fewer_disks_does_not_hide_mixed_replication(tmp_path, kind, named):
+    text = two_stores(kind, SYNCHRONOUS, ASYNCHRONOUS)
+    assert is_warned(saved(tmp_path, text.replace('[Log]"', f'[Log]", writes_to = {named}')))
+
+
 def test_unrelated_data_may_use_different_modes(tmp_path):
     roles = instance(), instance("Other", "Log")
     assert not is_warned(saved(tmp_path, cluster(*roles, Data=SYNCHRONOUS, Log=ASYNCHRONOUS)))

@@ -287,6 +287,13 @@ def test_storage_that_may_fail_with_a_risk_is_mentioned(risks, groups, pool, sai
     assert matrix.storage_may_fail is said
 
 
+def test_no_pair_runs_while_a_group_has_no_node(rows):
+    cells = [cell for row, _ in rows.values() for cell in row.after]
+    words = {cell.word for cell in cells if "no remaining node can run" in " ".join(cell.then)}
+    assert "partly" in words
+    assert "runs" not in words
+
+
 def test_a_fault_that_leaves_a_group_without_a_node_is_survived_only_partly(rows):
     assert rows["the site Y fails"][0].word == "partly"
 

@@ -129,9 +129,12 @@ def mixed_replication(cluster: Cluster, group: Group) -> Iterator[tuple[Resource
     for resource in group.resources if any(row.standby_sites for row in storage) else ():
         if resource.kind is ResourceKind.FILE_SHARE:
             continue  # Its files do not refer to each other.
-        names: Collection[str] = resource.writes_to
+        names = frozenset(resource.writes_to)
+        if names or resource.locks_files or (resource.is_generic and not group.stateless):
+            # `writes_to` may be incomplete, so every disk that the resource waits for counts too.
+            names |= group.disks & group.below(resource.name)
         if resource.locks_files and not names:
-            names = group.disks & group.below(resource.name) or group.disks
+            names = group.disks
         for ahead, behind in permutations((row for row in storage if row.name in names), 2):
             if behind.standby_sites and {*ahead.sites} - {*behind.sites}:
                 yield resource, ahead.name, behind.name

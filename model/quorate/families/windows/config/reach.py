@@ -141,8 +141,8 @@ def disconnected_by_split(cluster: Cluster, site: str) -> SitePairs:
     """
     pairs, votes = disconnected_by_isolation(cluster, site), cluster.votes.nodes
     has_majority = 2 * sum(votes[name] for name in cluster.nodes_in(site)) > sum(votes.values())
-    witness, witness_site = cluster.witness, cluster.site_of_witness
-    if has_majority or not (witness and witness_site and witness.kind.reached_over_network):
+    witness_site = cluster.site_of_witness
+    if has_majority or not witness_site:
         return pairs
     return pairs if cluster.nodes_in(witness_site) else pairs - {frozenset({site, witness_site})}
 

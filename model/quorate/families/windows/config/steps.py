@@ -344,7 +344,15 @@ def _failing(text: str, cluster: Cluster) -> tuple[str, Resource | None]:
                 # Suggestions for a misspelt name list the long forms only if one was typed.
                 if name == resource.name or " of " in text.casefold():
                     spellings.append(name)
-    name = service_in(text, [*spellings, *cluster.group_names], "role or resource")
+    try:
+        name = service_in(text, [*spellings, *cluster.group_names], "role or resource")
+    except StepError:
+        if text.casefold() in map(str.casefold, cluster.node_names):
+            raise StepError(f"{written(text)} is a node; use crash") from None
+        if {"of", "on"}.intersection(text.casefold().split()):
+            remedy = 'write "fail RESOURCE" or "fail RESOURCE of ROLE"'
+            raise StepError(f"no role has this resource; {remedy}") from None
+        raise
     if name in cluster.group_names:
         return name, None
     if name in cluster.volumes:

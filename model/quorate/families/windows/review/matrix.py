@@ -27,7 +27,8 @@ class PairCell:
     that may have no node left, though each incident alone leaves them one. `then` says what else is
     true after one and then the other. `second` describes the second incident if it differs from
     what the column says, as when another one of several alike nodes fails. If `cut_off`, the only
-    node that still runs may be one that is cut off.
+    node that still runs may be one that is cut off. A pair `stops_role` if any group may have no
+    node left.
     """
 
     in_turn: MatrixCell
@@ -36,6 +37,7 @@ class PairCell:
     then: tuple[str, ...] = ()
     second: str = ""
     cut_off: bool = False
+    stops_role: bool = False
 
     @property
     def word(self) -> str:
@@ -50,7 +52,7 @@ class PairCell:
     @property
     def word_in_turn(self) -> str:
         """The worst that is true if the cluster settles between the two."""
-        is_partly = self.in_turn.impact is Impact.RUNS_ON and (self.without or self.cut_off)
+        is_partly = self.in_turn.impact is Impact.RUNS_ON and (self.stops_role or self.cut_off)
         return PARTLY if is_partly else self.in_turn.impact.value
 
     @property
@@ -166,10 +168,7 @@ class Matrix:
     def legend(self) -> Mapping[str, str]:
         """The words that occur in the two tables, with their meanings."""
         meanings = {
-            Impact.RUNS_ON.value: (
-                "The cluster keeps running. A role that has no node left after either fault "
-                "alone stays down."
-            ),
+            Impact.RUNS_ON.value: "The cluster keeps running.",
             PARTLY: (
                 "The cluster keeps running, but possibly only on an isolated node, or with a "
                 "role down because no node can host it."

@@ -161,7 +161,8 @@ class Survival:
             )
             worse |= at_once.impact is Impact.UNKNOWN
             known = in_turn.impact not in {Impact.UNKNOWN, Impact.NOTHING_LEFT}
-            no_node = self._without_node(row, other) if known else ()
+            offline = offline_groups(simulator, product(row, other) if known else ()).names
+            no_node = self._without_node(row, other, offline) if offline else ()
             then = self._then(row, other) if known else ()
             second = in_words(other[:1], after=affected_nodes(row[:1]))[0]
             cut_off = known and any(runs_cut_off(simulator, *two) for two in product(row, other))
@@ -169,7 +170,13 @@ class Survival:
             # Nothing is repaired, so a node that the first incident has cut off stays so.
             cut_off |= known and is_cut_off
             return PairCell(
-                in_turn, at_once if worse else None, named_groups(no_node), then, second, cut_off
+                in_turn,
+                at_once if worse else None,
+                named_groups(no_node),
+                then,
+                second,
+                cut_off,
+                stops_role=bool(offline),
             )
 
         then = self.analysis.consequences[row[0]]
@@ -182,12 +189,15 @@ class Survival:
         stop = self.analysis.stopping(row, other)
         return after_two(self.consequences, self.analysis.simulator, (row, other), stop)
 
-    def _without_node(self, row: Incidents, other: Incidents) -> Sequence[str]:
-        """The groups that may lose their last node only if both incidents happen."""
+    def _without_node(
+        self, row: Incidents, other: Incidents, offline: Collection[str]
+    ) -> Sequence[str]:
+        """The `offline` groups that may lose their last node only if both incidents happen."""
         simulator = self.analysis.simulator
         alone = offline_groups(simulator, [(incident,) for incident in (*row, *other)]).names
-        both = offline_groups(simulator, product(row, other)).names
-        return [name for name in simulator.cluster.group_names if name in both - alone]
+        return [
+            name for name in simulator.cluster.group_names if name in offline and name not in alone
+        ]
 
     def _run_of(self, *incidents: Incidents) -> Result | None:
         """The run for these incidents. If one of them stops the cluster alone, its run is used;

@@ -26,7 +26,7 @@ class ResourceFailure:
     after: frozenset[str]
 
     @property
-    def _dependents(self) -> list[str]:
+    def dependents(self) -> list[str]:
         return self._in_stop_order(self.before - self.after - {self.resource.name})
 
     @property
@@ -43,7 +43,7 @@ class ResourceFailure:
             "resource": self.resource.name,
             "owners": [*self.owners],
             "was_online": self.resource.name in self.before,
-            "dependents": self._dependents,
+            "dependents": self.dependents,
             "still_online": self._in_stop_order(self.after),
             "restarts": self._restarts,
             "fails_over": self.resource.restart.moves_group,
@@ -56,17 +56,17 @@ class ResourceFailure:
         if self.resource.name not in self.before:
             yield title, "nothing stops, because it is not online there"
             return
-        stops = f"Windows stops {_in_turn(self._dependents)}"
-        yield title, stops if self._dependents else "no other resource stops with it"
+        stops = f"Windows stops {_in_turn(self.dependents)}"
+        yield title, stops if self.dependents else "no other resource stops with it"
         if self._restarts:
-            starts = _in_turn([self.resource.name, *reversed(self._dependents)])
+            starts = _in_turn([self.resource.name, *reversed(self.dependents)])
             yield f"Restart in place (at most {number_of(self._restarts, 'attempt')})", starts
         others = self._in_stop_order(self.after)
         if self.resource.restart.moves_group:
             sequel = f"{role} fails over if its threshold and owners allow"
             rest = f"that stops {_in_turn(others)}"
         else:
-            sequel = f"its restart action does not move {role}"
+            sequel = f"it stays failed, and {role} does not fail over"
             rest = f"that leaves {enumerated([*map(written, others)])} online"
         label = "If it fails again" if self._restarts else "Without a restart"
         yield label, f"{sequel}; {rest}" if others else sequel

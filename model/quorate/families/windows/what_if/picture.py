@@ -17,11 +17,12 @@ from quorate.families.windows.membership.picture.diagram import Step, told
 from quorate.families.windows.membership.picture.headline import split_title, trigger, why_quorum
 from quorate.families.windows.membership.picture.states import States
 from quorate.families.windows.membership.script import UNNUMBERED, Script
+from quorate.families.windows.what_if.failed_resources import resource_failures
 from quorate.families.windows.what_if.outcomes import History, Outcomes
 from quorate.families.windows.what_if.roles import Roles
 from quorate.report.text.what_if import Service, WhatIf
 from quorate.system import Trace
-from quorate.text import abridged, enumerated, written
+from quorate.text import LISTED, abridged, enumerated, written
 
 _TOLD = {
     ActionLabel.CRASH,
@@ -48,11 +49,7 @@ def picture(outcomes: Outcomes, placement: Roles, answer: WhatIf, index: int) ->
     states, end = States(run, None), conclude(run)
     roles = sorted(roles if running else (), key=lambda role: [*_LOOKS].index(role.runs))
     cards = [Card("Data", ("at risk",), Look.WRONG)] if violations else []
-    arrays = sorted(
-        f"{name} in {site}" if site else name for name, site in script.faulty[-1].lost_arrays
-    )
-    if arrays:
-        cards.append(Card(enumerated(abridged([*map(written, arrays)], 2)), ("failed",), Look.DOWN))
+    cards += dict.fromkeys(_failed_parts(placement))
     notes = [run.names.sentence(violation.text) for violation in violations]
     harms = [("data is at risk", note) for note in notes]
     if len(running) == 1 and run.end.running <= script.faulty[-1].isolated:
@@ -94,6 +91,18 @@ def picture(outcomes: Outcomes, placement: Roles, answer: WhatIf, index: int) ->
     headline = Headline(title, why, notes=footnotes, is_harmful=len(running) != 1 or bool(harms))
     steps = _steps(script, trace, states, histories)
     return told(states, headline, steps, [*cards, *_role_cards(roles)]).source()
+
+
+def _failed_parts(placement: Roles) -> Iterator[Card]:
+    """Yield a card for the failed storage, and for each failed resource and its dependents."""
+    lost = placement.script.faulty[-1].lost_arrays
+    if arrays := sorted(f"{name} in {site}" if site else name for name, site in lost):
+        yield Card(enumerated(abridged([*map(written, arrays)], 2)), ("failed",), Look.DOWN)
+    for failure in resource_failures(placement):
+        yield Card(written(failure.resource.name), ("failed",), Look.DOWN)
+        order = [f"{number}. {written(name)}" for number, name in enumerate(failure.dependents, 1)]
+        if order:
+            yield Card("Stopped with it", (*abridged(order, LISTED),), Look.WAITING)
 
 
 def _steps(

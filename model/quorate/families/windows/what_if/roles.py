@@ -49,6 +49,7 @@ DISK_FAILOVER = (
     "its owner can lose the links to its disk, and quorate does not model the failover to a node "
     "that still reaches the disk"
 )
+_COPY_FAILOVER = "one copy of its storage has failed, and the other has to take over"
 _RULE = "an affinity rule keeps it apart from another role, and Windows may not relax the rule"
 
 
@@ -225,6 +226,8 @@ class Roles:
         obstacles = [*self._obstacles(group, location.nodes)]
         if location.online and {*obstacles} == {(DISK_FAILOVER, False)}:
             return Location(frozenset(), None, DISK_FAILOVER, is_modelled=False)
+        if location.online and {*obstacles} == {(_COPY_FAILOVER, False)}:
+            return Location(location.owners, None, _COPY_FAILOVER, is_modelled=False)
         for why, is_certain in obstacles:
             if is_certain:
                 return Location(location.owners, False, why)
@@ -308,7 +311,7 @@ class Roles:
         if is_unreachable(storage, faulty.apart):
             return "the links to its storage are down", True
         if any((row.name, site) in damage.arrays for row in storage for site in row.sites):
-            return "one copy of its storage has failed, and the other has to take over", False
+            return _COPY_FAILOVER, False
         disconnected = self.across_partition(members) | faulty.apart
         if is_unreachable(storage, disconnected):
             return "its storage is on the other side of the network partition", False

@@ -9,7 +9,7 @@ from typing import Self
 
 from quorate.checker.family import Chapter
 from quorate.families.windows.config.pool import FaultDomain, Pool
-from quorate.families.windows.config.reach import Need, NeedKind, sites_left
+from quorate.families.windows.config.reach import Need, NeedKind, remote_storage_site, sites_left
 from quorate.families.windows.membership.explanation.conclusion import (
     Conclusion,
     has_half,
@@ -232,6 +232,8 @@ def _role_offline(run: Run) -> Fact | None:
         for pair in run.assumptions.sites_apart
         if copies.intersection(pair)
     )
+    if not run.risk and (remote := remote_storage_site(run.cluster)) and remote in copies:
+        reasons += (f"The same partition can cut these nodes off from site {written(remote)}.",)
     return Fact(Violation.ROLE_OFFLINE, sentence, (nodes,), reasons=reasons, lost=role, cause=cause)
 
 
