@@ -18,7 +18,7 @@ from quorate.analysis.inputs import read_inputs
 from quorate.checker.accept import objection_to
 from quorate.checker.any_size import AnySizeModel
 from quorate.checker.certify import further_conditions, statement
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, StatedDoubt
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.installed import families
 from quorate.checker.model import Model, Scenario
@@ -187,7 +187,9 @@ class Claims:
                 (by_name, family.claims_on_request(config)),
             ):
                 for claim in divided(claims, family.acceptances(config)):
-                    limits.setdefault(claim, []).extend(loaded.qualifiers(claim))
+                    is_stated = isinstance(claim.doubt, StatedDoubt)
+                    as_stored = replace(claim, doubt="") if is_stated else claim
+                    limits.setdefault(claim, []).extend(loaded.qualifiers(as_stored))
                     if (reason := why_unproved(limits[claim])) is None:
                         provable.append(claim)
                     elif provable is usual:

@@ -65,6 +65,12 @@ class SideCondition:
         return f"{self.what} (see {self.decided_by})" if self.decided_by else self.what
 
 
+class StatedDoubt(str):
+    """A doubt that its claim also states as a condition, on which a stored proof stays valid."""
+
+    __slots__ = ()
+
+
 class Topic(str):
     """A check's question, together with the sentence that reports it as proved.
 

@@ -61,4 +61,4 @@ def test_an_instance_for_each_node_is_enough(tmp_path):
 
 def test_an_accepted_risk_becomes_a_condition(tmp_path):
     entry = 'accept = [{claim = "online-needs-dependencies", reason = "the agent waits"}]'
-    assert "accepted" in recovery(tmp_path, *EARLY_MOUNT, entry).condition
+    assert "constraint is missing" in recovery(tmp_path, *EARLY_MOUNT, entry).condition

@@ -9,7 +9,7 @@ from functools import lru_cache
 from itertools import chain, combinations, pairwise
 from typing import Any
 
-from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
+from quorate.checker.claim import Claim, Expectation, SideCondition, StatedDoubt, Topic
 from quorate.checker.specs.claims import SpecMutant
 from quorate.errors import Place
 from quorate.families.corosync import claims as quorum
@@ -35,7 +35,7 @@ from quorate.text import enumerated, written
 
 _IN_SYNC = "replicas are in sync, so the resource agent allows any of them to be promoted"
 DEVICES_RESPOND = "fence devices still respond when a site is lost or isolated"
-_STARTS_ANYWAY = "resources start despite the accepted findings about their constraints"
+_STARTS_ANYWAY = "resources start although an order or colocation constraint is missing"
 _ONE_PARTITION = "quorate checks resources after one network partition, but several are required"
 _BACK = Topic("Do resources recover if a node crashes?", "Resources", "recover from a node crash")
 _FAILS = Topic(
@@ -456,10 +456,11 @@ def _with_start_risks(claim: Claim) -> Claim:
     else:
         losses = [frozenset(config.names) - outcome.left for outcome in scenario.losses.outcomes]
     risks = dict(start_risks(config, scenario.goals[0], losses, config.corosync.accepted))
-    if any(risks.values()):
+    if any(isinstance(reason, StatedDoubt) for reason in risks):
         claim = replace(claim, unconfirmed=(*claim.unconfirmed, _STARTS_ANYWAY))
     doubts = (reason for reason, is_accepted in risks.items() if not is_accepted)
-    return replace(claim, doubt=claim.doubt or next(doubts, ""))
+    gravest = min(doubts, key=lambda reason: isinstance(reason, StatedDoubt), default="")
+    return replace(claim, doubt=claim.doubt or gravest)
 
 
 def _doubted(claim: Claim) -> Claim:

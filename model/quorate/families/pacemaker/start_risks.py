@@ -9,6 +9,7 @@ The placement spec assumes that every start succeeds, so these risks limit the p
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
+from quorate.checker.claim import StatedDoubt
 from quorate.families.kit.cluster import Accepted, Nodes
 from quorate.families.kit.steps import Undecided
 from quorate.families.pacemaker.config import Config
@@ -35,11 +36,11 @@ def start_risks(
         for reason in _missing_replicas(config, name, losses):
             yield reason, False
         for reason in _missing_orders(config, name):
-            yield reason, "online-needs-dependencies" in accepted
+            yield StatedDoubt(reason), "online-needs-dependencies" in accepted
         for user, used in _missing_colocations(config, name):
             for why in filter(None, (_why_apart(config, user, used, lost) for lost in losses)):
                 reason = f"the start of {written(user.primitive)} may fail, since {why}"
-                yield reason, "runs-with-dependencies" in accepted
+                yield StatedDoubt(reason), "runs-with-dependencies" in accepted
 
 
 def starts_after_crash(config: Config, name: str) -> bool:
