@@ -99,3 +99,12 @@ def test_a_second_instance_is_no_outage(tmp_path, setting):
         "utf-8",
     )
     assert_no_contradiction(quorate.load(tmp_path / "lab.crm", tmp_path / "with.toml"))
+
+
+@pytest.mark.parametrize(
+    "accepted", ["", *more(['{claim = "no-loss-on-restart", reason = "cache"}'])]
+)
+def test_a_master_that_restarts_empty(tmp_path, accepted):
+    (tmp_path / "with.toml").write_text(f"survives.kill = 1\naccept = [{accepted}]", "utf-8")
+    example = ROOT / "model/quorate/families/sentinel/examples/sentinel-no-persistence"
+    assert_no_contradiction(quorate.load(example, tmp_path / "with.toml"))

@@ -167,6 +167,8 @@ def _harm(proof: Result, outcome: Takeover) -> str:
         # After a split brain, at least one side runs. Other properties report the second.
         if "" in outcome.outages and not outcome.is_split_brain:
             return "the cluster may stay down" if _includes_quorum(proof) else ""
+    if proof.claim.data_loss_claims:
+        return ""  # If these are refuted, the report already withholds the statement.
     data = outcome.losses.get(service) or outcome.losses.get("", DataAnswer())
     return "no copy of the data survives" if data.loss is DataLoss.ALL else ""
 

@@ -12,6 +12,10 @@ from quorate.families.sentinel.config import SentinelCluster
 from quorate.families.sentinel.partial_spec import ReplacesHealthyMaster
 
 NO_STALE_REPLICA = "no replica has been disconnected for too long to be promoted"
+_RESTARTS_EMPTY = (
+    "a killed master can restart empty and erase its replicas; enable persistence, or accept "
+    "no-loss-on-restart"
+)
 _LAG_FIRST = "min-replicas-max-lag expires well before down-after-milliseconds"
 _TIMERS = f"{_LAG_FIRST}, and no replica moves to another partition during a failover"
 _PAIR = "With only two servers, a failover can leave two masters until the old one is demoted."
@@ -124,6 +128,11 @@ def partial_assumptions(config: SentinelCluster, kinds: Collection[str]) -> Iter
 def partial_parts(config: SentinelCluster, name: str) -> dict[str, Any]:
     """Return the mutants and the preferred counterexample of a property about partial faults."""
     base, fault = base_and_fault(name)
+    if name == "survives-kill" and any(server.persistence == "none" for server in config.servers):
+        # Writes resume, which is enough only for a cache whose owner has accepted the loss (R4).
+        if any(entry.claim == "no-loss-on-restart" for entry in config.accepted):
+            return {"data_loss_claims": frozenset({"no-loss-on-restart"})}
+        return {"doubt": _RESTARTS_EMPTY}
     if base == "survives":
         return {}
     can_be_replaced = len(config.servers) > 1 and any(s.priority for s in config.servers)
