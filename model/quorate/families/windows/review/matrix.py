@@ -52,7 +52,8 @@ class PairCell:
     @property
     def word_in_turn(self) -> str:
         """The worst that is true if the cluster settles between the two."""
-        is_partly = self.in_turn.impact is Impact.RUNS_ON and (self.stops_role or self.cut_off)
+        has_outage = self.without or self.stops_role or self.cut_off
+        is_partly = self.in_turn.impact is Impact.RUNS_ON and has_outage
         return PARTLY if is_partly else self.in_turn.impact.value
 
     @property
