@@ -30,7 +30,7 @@ ROOT = Path(__file__).resolve().parents[1]
 OUTPUT = Path("build", "compare")
 INPUTS = (
     "model/quorate/families/*/examples/*",
-    "proofs/architectures/*.toml",
+    "proofs/windows/architectures/*.toml",
     "proofs/clusters/**/*.toml",
     "proofs/demo/*.toml",
     "proofs/specs/[!_]*.py",

@@ -35,8 +35,9 @@ def words_in(tree):
 
 
 WORDS = [
-    (file.name, index, word.value)
-    for file in sorted(PROOFS.glob("*.py"))
+    (file.relative_to(PROOFS).as_posix(), index, word.value)
+    for file in sorted(PROOFS.rglob("*.py"))
+    if b"\nCLAIMS = " in file.read_bytes()
     for index, word in enumerate(words_in(ast.parse(file.read_bytes())))
 ]
 

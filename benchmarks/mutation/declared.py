@@ -19,7 +19,7 @@ from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.membership import Membership
 from quorate.system import Property, Refuted, Trace
 
-TABLE = Path(__file__).resolve().parents[2] / "proofs" / "mutants.py"
+TABLE = Path(__file__).resolve().parents[2] / "proofs" / "windows/mutants.py"
 
 
 @dataclass(frozen=True)

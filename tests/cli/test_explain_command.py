@@ -22,7 +22,7 @@ PROOFS = [
     path
     for pattern in ("clusters/**/*.toml", "demo/*.toml", *(f"{name}/*" for name in FOLDERS))
     for path in sorted((ROOT / "proofs").glob(pattern))
-    if not path.name.endswith((".md", ".with.toml"))
+    if not path.name.endswith((".md", ".py", ".with.toml"))
 ]
 PAGES = {
     "windows": ["wsfc"],

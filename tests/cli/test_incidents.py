@@ -31,8 +31,8 @@ def test_the_page_shows_a_counterexample_for_every_incident(rewrite):
 
     shown = PAGE.read_text(encoding="utf-8")
     printed = TRANSCRIPT.sub(run, shown)
-    stored = (ROOT / "proofs" / "incidents").glob("[!.]*")
-    assert inputs == {path for path in stored if not path.stem.endswith("-fixed")} - {PAGE}
+    stored = {*PAGE.parent.glob("[!.]*")} - {PAGE, PAGE.with_name("incidents.py")}
+    assert inputs == {path for path in stored if not path.stem.endswith("-fixed")}
     if rewrite:
         PAGE.write_text(printed, encoding="utf-8")
     else:

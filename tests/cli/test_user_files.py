@@ -26,8 +26,8 @@ POSIX = pytest.mark.skipif(sys.platform == "win32", reason="needs links and name
         ("pair.html", ("review", "{cluster}")),
         ("index.html", ("audit", "{folder}")),
         ("audit.json", ("audit", "{folder}")),
-        ("README.md", ("verify", str(ROOT / "proofs" / "minority_rule.py"))),
-        ("runs.txt", ("verify", str(ROOT / "proofs" / "minority_rule.py"))),
+        ("README.md", ("verify", str(ROOT / "proofs" / "windows/minority_rule.py"))),
+        ("runs.txt", ("verify", str(ROOT / "proofs" / "windows/minority_rule.py"))),
     ],
 )
 @pytest.mark.sampled

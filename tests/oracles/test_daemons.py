@@ -61,10 +61,8 @@ def test_a_wrong_rule_is_noticed():
 
 
 def test_every_shipped_counterexample_of_up_to_five_nodes_is_reproduced():
-    files = [
-        ROOT / "proofs" / f"{name}.py" for name in ("votequorum", "high_availability", "fencing")
-    ]
-    claims = [claim for file in files for claim in load_claims(file)]
+    files = ("corosync/votequorum.py", "proxmox/high_availability.py", "pacemaker/fencing.py")
+    claims = [claim for file in files for claim in load_claims(ROOT / "proofs" / file)]
     lines = {
         refutation(claim)
         for claim in claims

@@ -41,6 +41,9 @@ SUFFIXES = (".py", VMT)
 SPECS = "specs"
 """The subfolder whose files belong to a folder of claim files."""
 
+_FOLDERS = "CLAIM_FOLDERS"
+"""The name under which a file lists further subfolders that belong to its folder."""
+
 
 class NoClaimsError(InputError):
     """Raised for a Python file that defines neither a spec nor CLAIMS."""
@@ -143,9 +146,7 @@ def claims_with_files(path: Path, settings: Settings | None = None) -> dict[Clai
     """The same, each with the first file that makes it."""
     if not path.exists():
         raise InputError("there is no such file or folder", str(path))
-    in_folder = [*sorted(path.glob("*.py")), *sorted(path.glob(f"{SPECS}/*.py"))]
-    files = in_folder if path.is_dir() else [path]
-    if not files:
+    if path.is_dir() and not _files_in(path):
         raise InputError(
             "the folder contains no claim files (*.py with CLAIMS); if it describes a cluster, use "
             f"quorate check {input_arguments(str(path), None)}",
@@ -157,7 +158,7 @@ def claims_with_files(path: Path, settings: Settings | None = None) -> dict[Clai
             f"check {input_arguments(str(path), None)}",
             str(path),
         )
-    claims = _together(files, settings or Settings())
+    claims = _together(path, settings or Settings())
     if not claims:
         raise InputError(_NO_CLAIMS, str(path))
     if settings and path.suffix.lower() != VMT:
@@ -168,11 +169,46 @@ def claims_with_files(path: Path, settings: Settings | None = None) -> dict[Clai
     return claims
 
 
-def _together(files: Iterable[Path], settings: Settings) -> dict[Claim, Path]:
+def _files_in(folder: Path) -> list[Path]:
+    return [*sorted(folder.glob("*.py")), *sorted(folder.glob(f"{SPECS}/*.py"))]
+
+
+def _listed_files(names: object, file: Path) -> Iterator[Path]:
+    """Yield the claim files in the subfolders that `file` lists."""
+    if not (isinstance(names, tuple) and names and all(isinstance(name, str) for name in names)):
+        raise InputError(f'{_FOLDERS} is not a tuple of folder names; write ("NAME",)', str(file))
+    for name in names:
+        folder = file.parent / name
+        files = _files_in(folder) if folder.is_dir() else []
+        # Only subfolders are allowed, so that two folders cannot list each other.
+        if not files or file.parent.resolve() not in folder.resolve().parents:
+            reason = f"{name!r} is not a subfolder with claim files; correct {_FOLDERS}"
+            raise InputError(reason, str(file))
+        yield from files
+
+
+def _claims_by_file(path: Path, settings: Settings) -> Iterator[tuple[Path, Iterable[Claim]]]:
+    """Yield each file with its claims. A folder's own files precede those of listed subfolders."""
+    pending = _files_in(path) if path.is_dir() else [path]
+    for file in pending:
+        if file.suffix.lower() == VMT:
+            from quorate.checker.vmt_files import vmt_claims  # noqa: PLC0415
+
+            yield file, vmt_claims(file, settings)
+            continue
+        scope = _run(file)
+        lists_folders = _FOLDERS in scope and path.is_dir()
+        if lists_folders:
+            pending += _listed_files(scope[_FOLDERS], file)
+        if not lists_folders or "CLAIMS" in scope or specs_in(scope):
+            yield file, _claims_in(scope, file, settings)
+
+
+def _together(path: Path, settings: Settings) -> dict[Claim, Path]:
     """A claim that is made several times, once, with all the mutants that it was given."""
     made: dict[Claim, tuple[Path, tuple[Mutant, ...]]] = {}
-    for file in files:
-        for claim in _claims_in(file, settings):
+    for file, claims in _claims_by_file(path, settings):
+        for claim in claims:
             bare = claim.with_mutants()
             first, known = made.get(bare, (file, ()))
             made[bare] = (
@@ -222,12 +258,7 @@ def _refusal(error: BaseException, file: Path) -> InputError:
     return InputError(f"the file does not run ({what}); correct this line", place)
 
 
-def _claims_in(file: Path, settings: Settings) -> tuple[Claim, ...]:
-    if file.suffix.lower() == VMT:
-        from quorate.checker.vmt_files import vmt_claims  # noqa: PLC0415
-
-        return tuple(vmt_claims(file, settings))
-    scope = _run(file)
+def _claims_in(scope: dict[str, Any], file: Path, settings: Settings) -> tuple[Claim, ...]:
     if "CLAIMS" not in scope and (specs := specs_in(scope)):
         refined = {abstract for spec in specs for abstract in SpecInstance(spec).refined}
         each = (spec_claims(spec, settings, is_refined=spec in refined) for spec in specs)

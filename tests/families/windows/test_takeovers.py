@@ -22,7 +22,7 @@ from tests.families.windows.what_if.test_agreement import generated
 from tests.sweeping import examples, one_in
 
 WINDOWS = default_family()
-ARCHITECTURES = Path(__file__).parents[3] / "proofs" / "architectures"
+ARCHITECTURES = Path(__file__).parents[3] / "proofs" / "windows/architectures"
 DESIGNS = {name: example.text for name, example in sorted(WINDOWS.examples().items())}
 DESIGNS |= {p.stem: p.read_text(encoding="utf-8") for p in sorted(ARCHITECTURES.glob("*.toml"))}
 LONE_NODE = "an isolated node also loses its path"

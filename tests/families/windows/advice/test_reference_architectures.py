@@ -47,7 +47,9 @@ MISTAKES = [
 
 @cache
 def architectures():
-    files = runpy.run_path(str(Path(__file__).parents[4] / "proofs" / "architectures.py"))["FILES"]
+    files = runpy.run_path(str(Path(__file__).parents[4] / "proofs" / "windows/architectures.py"))[
+        "FILES"
+    ]
     return {file.stem: file for file in files}
 
 

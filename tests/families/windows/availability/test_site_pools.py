@@ -8,7 +8,7 @@ import quorate
 from quorate.families.windows.availability.estimates import estimate
 from quorate.families.windows.counting.thresholds import Losses
 
-STRETCHED = Path(__file__).parents[4] / "proofs/architectures/s2d-stretched.toml"
+STRETCHED = Path(__file__).parents[4] / "proofs/windows/architectures/s2d-stretched.toml"
 BOTH = '{ name = "Volume1", sites = ["East", "West"], replication = "synchronous" }'
 EAST = '{ name = "Volume2", sites = ["East"] }'
 

@@ -76,7 +76,7 @@ def test_a_failed_search_earns_no_limit(tmp_path, monkeypatch):
 
 def test_the_recommended_designs_need_no_search():
     texts = {name: example.text for name, example in Windows().examples().items()}
-    for file in (Path(__file__).parents[4] / "proofs/architectures").glob("*.toml"):
+    for file in (Path(__file__).parents[4] / "proofs/windows/architectures").glob("*.toml"):
         texts[file.stem] = file.read_text(encoding="utf-8")
     clusters = {name: parse_native(text, "c.toml").cluster for name, text in texts.items()}
     assert [name for name in clusters if any(improvements(clusters[name]))] == ["sql-no-witness"]

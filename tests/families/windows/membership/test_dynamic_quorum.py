@@ -197,7 +197,7 @@ def test_a_direct_count_gives_the_published_table(nodes, witness):
 
 
 def test_the_page_of_proofs_begins_with_the_tables_that_are_proved():
-    decided = runpy.run_path(str(PROOFS / "published_table.py"))
+    decided = runpy.run_path(str(PROOFS / "windows/published_table.py"))
     clusters, pools = (_cells(decided[name]) for name in ("CLUSTERS", "POOLS"))
     page = (PROOFS / "README.md").read_text(encoding="utf-8")
     rows = [line.strip("| ").split(" | ") for line in page.splitlines() if line[2:3].isdigit()]

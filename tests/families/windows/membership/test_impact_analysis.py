@@ -43,7 +43,7 @@ from quorate.families.windows.membership.incidents import (
 from quorate.system import Refuted
 from tests.sweeping import examples, one_in
 
-TABLE = Path(__file__).parents[4] / "proofs" / "published_table.py"
+TABLE = Path(__file__).parents[4] / "proofs" / "windows/published_table.py"
 
 
 def published():

@@ -1,5 +1,5 @@
 """A storage pool over the nodes has its own quorum, and the answer says which of the two stops
-first. The published table about pools is proved in proofs/published_table.py."""
+first. The published table about pools is proved in proofs/windows/published_table.py."""
 
 from dataclasses import replace
 

@@ -18,7 +18,7 @@ DR = Windows().examples()["availability-group-dr"].text
 DR = DR.replace("SQL1", "A").replace("SQL2", "B").replace("SQL3", "C")
 NO_ADDRESS = DR.replace('subnet = "10.2.0.0/24"', 'subnet = "10.1.0.0/24"')
 FORCED = "lose-site Main; force C; force-move AG1 to C"
-INSTANCES = Path(__file__).parents[4] / "proofs/architectures/two-instances-and-group.toml"
+INSTANCES = Path(__file__).parents[4] / "proofs/windows/architectures/two-instances-and-group.toml"
 ON_FCI2 = "lose-site Main; force SQL3; force-move AG1 to FCI2"
 
 

@@ -17,7 +17,7 @@ from quorate.families.windows.groups.claims.catalogue import claims_about_groups
 from quorate.families.windows.readers import read_cluster
 
 CLUSTER = read_cluster(
-    Path(__file__).parent / "clusters" / "small" / "isolated-machines.toml"
+    Path(__file__).parents[1] / "clusters" / "small" / "isolated-machines.toml"
 ).cluster
 MAIL, ARCHIVE, BUILD = CLUSTER.group_names
 ONCE = "isolated-machine-runs-once"

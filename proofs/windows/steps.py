@@ -55,7 +55,7 @@ MUTANTS = {
 
 
 def cluster_of(file: str) -> Cluster:
-    return read_cluster(Path(__file__).parent / "clusters" / f"{file}.toml").cluster
+    return read_cluster(Path(__file__).parents[1] / "clusters" / f"{file}.toml").cluster
 
 
 def of_limits(cluster: Cluster) -> Iterator[Claim]:

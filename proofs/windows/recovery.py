@@ -6,7 +6,7 @@ from pathlib import Path
 from quorate.families.windows.membership.claims.catalogue import joining_again, recovery
 from quorate.families.windows.readers import read_clusters
 
-HERE = Path(__file__).parent / "clusters"
+HERE = Path(__file__).parents[1] / "clusters"
 
 # The clusters of many nodes differ in their quorum mode, of which smaller ones show as much, and
 # steps are judged by a few nodes however many there are. So one of them is asked: that with sites.

@@ -1,4 +1,4 @@
-"""Groups come back, are not left failed while a node is free, can be moved away, and stay apart."""
+"""Everything that the cluster counts and remembers about groups is right."""
 
 from pathlib import Path
 
@@ -7,16 +7,18 @@ from quorate.families.windows.groups.claims.catalogue import claims_about_groups
 from quorate.families.windows.readers import read_clusters
 
 NAMES = (
-    "comes-back-after-crash",
-    "comes-back-after-failure",
-    "not-left-failed",
-    "can-be-drained",
-    "never-together",
+    "failures-counted",
+    "failover-happens",
+    "failback-needs-cause",
+    "pause-lasts",
+    "commands-remembered",
+    "saved-is-restored",
+    "stale-remembered",
 )
 
 OF_GROUPS = (
     claim
-    for imported in read_clusters(Path(__file__).parent / "clusters")
+    for imported in read_clusters(Path(__file__).parents[1] / "clusters")
     for claim in claims_about_groups(imported.cluster)
 )
 CLAIMS = named(OF_GROUPS, *NAMES)

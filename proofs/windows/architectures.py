@@ -1,6 +1,6 @@
 """Microsoft's reference architectures satisfy everything that a default `check` requires.
 
-They are the files in architectures/ and some `quorate init` examples; README.md has the sources.
+They are the files in architectures/ and some `quorate init` examples. ../README.md has the sources.
 """
 
 from pathlib import Path

@@ -10,7 +10,7 @@ NAMES = ("served-again",)
 
 OF_GROUPS = (
     claim
-    for imported in read_clusters(Path(__file__).parent / "clusters")
+    for imported in read_clusters(Path(__file__).parents[1] / "clusters")
     for claim in claims_about_groups(imported.cluster)
 )
 CLAIMS = named(OF_GROUPS, *NAMES)

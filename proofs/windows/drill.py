@@ -11,7 +11,7 @@ from quorate.families.windows.readers import read_cluster
 from quorate.families.windows.recovery.claims import claims_about_copies
 from quorate.families.windows.recovery.model import Mutant
 
-DESIGN = read_cluster(Path(__file__).parent / "clusters" / "small" / "recovery-site.toml")
+DESIGN = read_cluster(Path(__file__).parents[1] / "clusters" / "small" / "recovery-site.toml")
 OF_COPIES = tuple(claims_about_copies(DESIGN.modelled, DESIGN.requirements))
 
 

@@ -1,4 +1,4 @@
-"""Failover, fencing and order in the clusters of pacemaker/, and in an example of init."""
+"""Failover, fencing and order in the clusters in this folder, and in an example of init."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -8,7 +8,7 @@ from quorate.families import pacemaker
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.scenarios import PacemakerScenario
 
-HERE = Path(__file__).parent / "pacemaker"
+HERE = Path(__file__).parent
 FAMILY = Pacemaker()
 SOUND = FAMILY.read(Path(pacemaker.__file__).parent / "examples/pacemaker-drbd.crm", None).config
 
@@ -24,7 +24,7 @@ CLAIMS = (
     *(
         claim
         for claim in named(FAMILY.claims(SOUND), "", "nfs")
-        # votequorum.py has the claims about quorum.
+        # ../corosync/votequorum.py has the claims about quorum.
         if isinstance(claim.scenario, PacemakerScenario)
     ),
     *(

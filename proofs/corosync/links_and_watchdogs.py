@@ -11,14 +11,14 @@ from quorate.families.proxmox.family import Proxmox
 from quorate.families.proxmox.partial import failover_of
 
 HERE = Path(__file__).parent
-EXAMPLE = Path(families.__file__).parent / "corosync" / "examples" / "corosync-three-nodes.conf"
+EXAMPLE = Path(families.__file__).parent / "examples" / "corosync-three-nodes.conf"
 TWO_LINKS = Corosync().read(EXAMPLE, None).config
 ONE_LINK = replace(
     TWO_LINKS,
     name="one-link",
     nodes=tuple(replace(node, addresses=node.addresses[:1]) for node in TWO_LINKS.nodes),
 )
-SOFTDOG = Proxmox().read(HERE / "proxmox" / "kept-apart", None).config
+SOFTDOG = Proxmox().read(HERE.parent / "proxmox" / "kept-apart", None).config
 HARDWARE = replace(
     SOFTDOG,
     cluster=replace(

@@ -134,7 +134,7 @@ MUTANTS = (
 def claim_of(name: str, file: str) -> Claim:
     """The claim with this name about the cluster, or about its first group. It must hold there, or
     the mutant would show nothing."""
-    imported = read_cluster(Path(__file__).parent / "clusters" / f"{file}.toml")
+    imported = read_cluster(Path(__file__).parents[1] / "clusters" / f"{file}.toml")
     claims = claims_about(imported.cluster, imported.requirements)
     claim = named(claims, name)[0]
     return replace(claim, expectation=Expectation.HOLDS)

@@ -1,5 +1,4 @@
-"""Whether writes come back, are kept, and go to one server, for the clusters in databases/ and for
-the examples of `quorate init`."""
+"""Writes resume, are kept and go to one server, in these clusters and the examples of `init`."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -8,7 +7,7 @@ import quorate
 from quorate.analysis.examples import cluster_examples
 from quorate.checker.claim import Expectation
 
-HERE, FAMILIES = Path(__file__).parent / "databases", Path(quorate.__file__).parent / "families"
+HERE, FAMILIES = Path(__file__).parent, Path(quorate.__file__).parent / "families"
 
 REFUTED = {
     "two-zones": ["survives-site(1)"],

@@ -8,6 +8,6 @@ from quorate.families.windows.readers import read_clusters
 
 CLAIMS = tuple(
     claim
-    for imported in read_clusters(Path(__file__).parent / "clusters")
+    for imported in read_clusters(Path(__file__).parents[1] / "clusters")
     for claim in survivability(imported.cluster, imported.requirements)
 )

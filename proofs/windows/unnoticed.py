@@ -17,7 +17,7 @@ from quorate.families.windows.groups import Mutant
 from quorate.families.windows.groups.claims.catalogue import claims_about_groups, noticed_at_once
 from quorate.families.windows.readers import read_cluster, read_clusters
 
-FOLDER = Path(__file__).parent / "clusters"
+FOLDER = Path(__file__).parents[1] / "clusters"
 CLUSTERS = [imported.cluster for imported in read_clusters(FOLDER) if imported.cluster.groups]
 FENCED, ON_DISK, BOTH_NEEDED = (
     read_cluster(FOLDER / "small" / f"{stem}.toml").cluster

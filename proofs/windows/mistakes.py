@@ -8,7 +8,7 @@ from quorate.families.windows.groups.claims.catalogue import claims_about_groups
 from quorate.families.windows.names import MISTAKES
 from quorate.families.windows.readers import read_cluster
 
-FOLDER = Path(__file__).parent / "clusters" / "small"
+FOLDER = Path(__file__).parents[1] / "clusters" / "small"
 
 OF_GROUPS = (
     replace(claim, expectation=Expectation.REFUTED)

@@ -8,7 +8,7 @@ from quorate.families.windows.membership.claims.last_man import last_man
 from quorate.families.windows.membership.claims.ties import ties
 from quorate.families.windows.readers import read_cluster
 
-HERE = Path(__file__).parent / "clusters" / "small"
+HERE = Path(__file__).parents[1] / "clusters" / "small"
 CLUSTERS = [
     read_cluster(HERE / f"{name}.toml").cluster
     for name in ("three-nodes-2012-r2", "two-sites-2012-r2", "two-sites-2019")

@@ -1,5 +1,4 @@
-"""What becomes of the guests of the Proxmox VE clusters in proxmox/. votequorum.py has the claims
-about their votes."""
+"""What happens to the guests of these Proxmox VE clusters. ../corosync/ has the quorum claims."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -15,7 +14,7 @@ ASKED = {
     "pair-with-two-node": {"no-dual-activity": REFUTED},
 }
 
-HERE = Path(__file__).parent / "proxmox"
+HERE = Path(__file__).parent
 FAMILY = Proxmox()
 CLAIMS = tuple(
     claim if expected[claim.name] is HOLDS else replace(claim, expectation=REFUTED, mutants=())

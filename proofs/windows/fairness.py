@@ -21,7 +21,7 @@ SHOWN = (
 
 def claim_of(name: str, file: str) -> Claim:
     """The claim with this name about the first group of the cluster."""
-    cluster = read_cluster(Path(__file__).parent / "clusters" / f"{file}.toml").cluster
+    cluster = read_cluster(Path(__file__).parents[1] / "clusters" / f"{file}.toml").cluster
     return named(unfair(cluster, cluster.groups[0]), name)[0]
 
 

@@ -56,7 +56,7 @@ CLAIMS = (
     # Inference about sets: IC3 needs its lemmas to follow the votes of dynamic quorum.
     without_lemmas(split_brain(DYNAMIC)),
     # IC3 over counts: over bits, "at most eight nodes are down" takes thousands of clauses.
-    without_lemmas(claim_of("survives-crash(8)", "clusters/sixteen-disk.toml")),
+    without_lemmas(claim_of("survives-crash(8)", "../clusters/sixteen-disk.toml")),
     # Settling: the counterexample is far longer than the bound of the bounded search.
-    replace(claim_of("can-be-drained", "engines/one-subnet.toml"), expectation=Expectation.REFUTED),
+    replace(claim_of("can-be-drained", "one-subnet.toml"), expectation=Expectation.REFUTED),
 )

@@ -21,7 +21,7 @@ from quorate.families.windows.readers import read_clusters
 
 CLUSTERS = [
     imported.cluster
-    for imported in read_clusters(Path(__file__).parent / "clusters")
+    for imported in read_clusters(Path(__file__).parents[1] / "clusters")
     if imported.cluster.groups
 ]
 UNPROTECTED = {"Ledger", "Intranet"}

@@ -11,7 +11,7 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.families.windows.claims import claims_about_sites
 from quorate.families.windows.readers import read_cluster, read_clusters
 
-CLUSTERS = Path(__file__).parent / "clusters"
+CLUSTERS = Path(__file__).parents[1] / "clusters"
 
 
 def expected(claim: Claim) -> Claim:

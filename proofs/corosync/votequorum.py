@@ -1,4 +1,4 @@
-"""Which corosync clusters in corosync/ can be split, and which faults they survive."""
+"""Which corosync clusters in this folder can be split, and which faults they survive."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -6,7 +6,7 @@ from pathlib import Path
 from quorate.checker.claim import Expectation
 from quorate.families.corosync.family import Corosync
 
-HERE = Path(__file__).parent / "corosync"
+HERE = Path(__file__).parent
 FAMILY = Corosync()
 CLUSTERS = [
     FAMILY.read(file.path, file.supplement).config

@@ -1,4 +1,4 @@
-"""The outages that are reconstructed in incidents/, each without and with its fix.
+"""The outages that are reconstructed in this folder, each without and with its fix.
 
 proofs/incidents/README.md gives the sources, and says which values are assumed.
 """
@@ -11,7 +11,7 @@ import quorate
 from quorate.checker.claim import Claim, Expectation
 from quorate.families.kit.spec_family import Shown
 
-HERE = Path(__file__).parent / "incidents"
+HERE = Path(__file__).parent
 
 WITH_A_FIX = {
     "frozen-primary": "no-dual-activity-after-freeze",
