@@ -11,7 +11,7 @@ from quorate.families.proxmox.family import Proxmox
 from quorate.families.proxmox.partial import failover_of
 
 HERE = Path(__file__).parent
-EXAMPLE = Path(families.__file__).parent / "examples" / "corosync-three-nodes.conf"
+EXAMPLE = Path(families.__file__).parent / "corosync" / "examples" / "corosync-three-nodes.conf"
 TWO_LINKS = Corosync().read(EXAMPLE, None).config
 ONE_LINK = replace(
     TWO_LINKS,
