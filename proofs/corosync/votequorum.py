@@ -3,8 +3,10 @@
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Expectation
+from quorate.checker.claim import Claim, Expectation, named
 from quorate.families.corosync.family import Corosync
+from quorate.families.corosync.proof import NeedsEveryVote
+from quorate.families.kit.mutants import proved
 
 HERE = Path(__file__).parent
 FAMILY = Corosync()
@@ -21,11 +23,20 @@ REFUTED = {
     "three-qdevice-lms": {"no-split-brain"},
 }
 [PLAIN_PAIR] = (cluster for cluster in CLUSTERS if cluster.name == "pair-plain")
+[QDEVICE_PAIR] = (cluster for cluster in CLUSTERS if cluster.name == "pair-qdevice")
+NETWORK_FAULTS = named(FAMILY.claims(QDEVICE_PAIR), "survives-isolation", "survives-partition")
+
+
+def expected(claim: Claim) -> Claim:
+    if claim.name in REFUTED.get(claim.subject.name, ()):
+        return replace(claim, expectation=Expectation.REFUTED, mutants=())
+    if claim in NETWORK_FAULTS:
+        return proved([claim], claim.name, NeedsEveryVote)
+    return claim
+
 
 CLAIMS = tuple(
-    replace(claim, expectation=Expectation.REFUTED, mutants=())
-    if claim.name in REFUTED.get(cluster.name, ())
-    else claim
+    expected(claim)
     for cluster in CLUSTERS
     for claim in (*FAMILY.claims(cluster), *FAMILY.claims_on_request(cluster))
     # links_and_watchdogs.py has the claims about partial faults.

@@ -4,13 +4,22 @@ A mutant is a property of the rules and the claim, not of a cluster. So each is 
 cluster where breaking the rule has a consequence. A claim without a mutant would prove nothing.
 """
 
-from dataclasses import replace
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import cache
 from pathlib import Path
 
 from quorate.checker.claim import Claim, Expectation, named
+from quorate.checker.model import Mutant
 from quorate.families.windows import groups, membership
-from quorate.families.windows.claims import claims_about
-from quorate.families.windows.readers import read_cluster
+from quorate.families.windows.claims import claims_about, claims_if_rules_yield
+from quorate.families.windows.config import Fault, Requirements
+from quorate.families.windows.membership.claims.crashes import survives_in_a_row
+from quorate.families.windows.membership.claims.steps import StepsScenario, survives_steps
+from quorate.families.windows.membership.claims.survival import survivability, survives_witness_host
+from quorate.families.windows.membership.script import Script
+from quorate.families.windows.membership.script_model import ScriptModel
+from quorate.families.windows.readers import Imported, read_cluster
 
 M, G = membership.Mutant, groups.Mutant
 
@@ -131,13 +140,67 @@ MUTANTS = (
 )
 
 
-def claim_of(name: str, file: str) -> Claim:
-    """The claim with this name about the cluster, or about its first group. It must hold there, or
-    the mutant would show nothing."""
-    imported = read_cluster(Path(__file__).parents[1] / "clusters" / f"{file}.toml")
-    claims = claims_about(imported.cluster, imported.requirements)
-    claim = named(claims, name)[0]
-    return replace(claim, expectation=Expectation.HOLDS)
+def read(file: str) -> Imported:
+    return read_cluster(Path(__file__).parents[1] / "clusters" / f"{file}.toml")
 
 
-CLAIMS = tuple(claim_of(name, file).with_mutants(*broken) for name, file, *broken in MUTANTS)
+@cache
+def claims_in(file: str) -> tuple[Claim, ...]:
+    imported = read(file)
+    return claims_about(imported.cluster, imported.requirements)
+
+
+def mutated(claim: Claim, *mutants: Mutant) -> Claim:
+    """Give a claim its mutants. It must hold without them, or they would show nothing."""
+    return replace(claim, expectation=Expectation.HOLDS, mutants=mutants)
+
+
+@dataclass(frozen=True)
+class InScript:
+    """Breaks a membership rule in the model that follows what-if steps."""
+
+    name: str
+    sentence: str
+
+    def mutate(self, script: Script) -> Script:
+        class BrokenScript(Script):
+            model = ScriptModel(M[self.name].mutate(script.membership))
+
+        return BrokenScript(script.cluster, script.steps)
+
+
+def unlisted_claims() -> Iterator[Claim]:
+    """Yield the claims that no small file in clusters/ asks for."""
+    pair, trio = read("two-nodes-share").cluster, read("small/three-nodes-share-2019").cluster
+    stops = M.STOPS_ON_ANY_LOSS
+    # With a second path, the other node would take the witness, so the mutant would lose nothing.
+    near_share = replace(pair.witness, reached_by=pair.node_names[:1])
+    one_path = replace(pair, name="Pair with one path", witness=near_share)
+    clusters = {
+        Fault.LINK: pair,
+        Fault.REBOOT: pair,
+        Fault.PLANNED_STOP: pair,
+        Fault.PATH: one_path,
+    }
+    for fault, cluster in clusters.items():
+        claims = survivability(cluster, Requirements(in_order=((fault,),)))
+        yield mutated(named(claims, f"survives-{fault.value}")[0], stops)
+    yield mutated(survives_in_a_row(trio, 2), stops)
+
+    share = replace(trio.witness, on_node=trio.node_names[-1])
+    with_own_share = replace(trio, name="Three with their own share", witness=share)
+    yield mutated(survives_witness_host(with_own_share), stops)
+
+    steps = StepsScenario(pair, "one crash", ("crash SQL-A",))
+    yield mutated(survives_steps(steps), InScript(stops.name, stops.sentence))
+
+    web = read("web-pair").cluster
+    yielding = claims_if_rules_yield(web, web.group_names)
+    yield mutated(named(yielding, "comes-back-after-crash-if-rules-yield")[0], G.LEAVES_LOST)
+
+
+CLAIMS = (
+    # Of several groups, the first is enough.
+    *(mutated(named(claims_in(file), name)[0], *broken) for name, file, *broken in MUTANTS),
+    *unlisted_claims(),
+)

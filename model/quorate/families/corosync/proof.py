@@ -299,5 +299,7 @@ class StaysQuorate(spec.Votequorum):
 
 
 class NeedsEveryVote(spec.Votequorum):
+    """Quorum needs every vote."""
+
     def suffices(self, node: Node, members: set[Node]) -> bool:
         return self.total_votes(node, members) >= self.most_votes

@@ -74,5 +74,7 @@ class NoWatchdog(spec.Guests):
 
 
 class NoRecovery(spec.Guests):
+    """The HA manager recovers nothing."""
+
     def is_lost(self, guest: Guest) -> bool:
         return False
