@@ -107,6 +107,7 @@ CLAIMS = (
     proved(PATRONI, "survives-partition", KeyIsNeverFree),
     proved(PATRONI, "settles", DropsHealthyStandbys),
     proved(PATRONI_IN_SITES, "survives-site", KeyIsNeverFree),
+    proved(PATRONI_IN_SITES, "settles"),
     proved(PATRONI_PAIR, "no-dual-activity-after-freeze"),
     proved(SENTINEL, "survives-isolation", NeedsEverySentinel),
     proved(SENTINEL, "survives-partition", NeedsEverySentinel),
