@@ -1,7 +1,7 @@
 """Compares two revisions of a cluster, a spec or a repository."""
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from itertools import islice
@@ -28,6 +28,7 @@ from quorate.checker.selection import Progress, Selection
 from quorate.errors import InputError, Place
 from quorate.report.comparison import ClusterChange, CompareReport, Regression
 from quorate.report.excerpts import Vocabulary
+from quorate.workers.pool import keeping_workers
 
 MOST_READINGS, MOST_CHECKS = 60, 8
 """The limits on the work of finding the lines that made one cluster worse."""
@@ -64,9 +65,15 @@ def compare(
         has_table = all(side.layout.nodes for side in sides)
         if output is not None and not has_table:
             raise not_a_design(after if sides[0].layout.nodes else before)
-        designs = tabulated(sides, (before, after), output) if has_table else None
-        report = replace(CompareReport.of_cluster(_change(*sides)), designs=designs)
+        with _sharing_workers(base.loaded[0], head.loaded[0]):
+            designs = tabulated(sides, (before, after), output) if has_table else None
+            report = replace(CompareReport.of_cluster(_change(*sides)), designs=designs)
     return replace(report, gaps=change.gaps, coverage=[*change.warnings()])
+
+
+def _sharing_workers(old: Loaded[Any], new: Loaded[Any]) -> AbstractContextManager[None]:
+    """Two revisions share most proof obligations, but a kept worker would rerun a spec's file."""
+    return nullcontext() if CLAIM_FILES in (old.family, new.family) else keeping_workers()
 
 
 def _surveyed(before: Path, after: Path, *, run_specs: bool) -> CoverageChange:
@@ -94,12 +101,15 @@ def _changes(
     yield from (*change.errors(), *change.removals())
     for old, new in change.pairs:
         is_unchanged = _is_unchanged(old, new)
-        yield _unchecked(old, new) if is_unchanged else _change(revision(old), revision(new))
+        with _sharing_workers(old, new):
+            pair = _unchecked(old, new) if is_unchanged else _change(revision(old), revision(new))
+        yield pair
     for new in change.added:
         doubts = [*change.why_not_compared(new)]
         if earlier := change.predecessor(new):
             # The two may be unrelated, so nothing here can fail.
-            found = regressions(revision(earlier), revision(new))
+            with _sharing_workers(earlier, new):
+                found = regressions(revision(earlier), revision(new))
             preface = f"If it replaces {change.title_of(earlier)}, this is worse."
             doubts += (
                 replace(one, mark=Mark.WARNING, text=f"{preface} {one.text}")

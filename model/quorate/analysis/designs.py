@@ -11,12 +11,14 @@ from quorate.analysis.loading import AnyPath
 from quorate.analysis.revision import Revision
 from quorate.checker.layout import Layout
 from quorate.checker.parallel.run import Limits
+from quorate.checker.query import QueryKind
 from quorate.checker.selection import Progress
 from quorate.errors import InputError
 from quorate.report.designs import Design, DesignTable, site_title
 from quorate.report.files.writing import refuse_foreign, refuse_unwritable_file, write_sealed
 from quorate.report.html.pages import render_page, today
 from quorate.version import __version__
+from quorate.workers.pool import keeping_workers
 
 MOST_DESIGNS = 6
 """More columns would not fit on a printed page."""
@@ -27,21 +29,26 @@ def compare_designs(
     output: AnyPath | None = None,
     limits: Limits | None = None,
     progress: Show = ignore,
+    plain: bool = False,
 ) -> DesignTable:
     """Show what each fault does to each of several designs, and write a page to `output`.
 
-    Raises `InputError` for invalid input.
+    `plain` saves time by omitting the generic properties, which neither the table nor the page
+    shows. Raises `InputError` for invalid input.
     """
     if not 2 <= len(paths) <= MOST_DESIGNS:
         raise InputError(
             f"a table has 2 to {MOST_DESIGNS} designs, not {len(paths)}; name that many files"
         )
-    revisions = []
+    limits, revisions = limits or Limits(), []
+    if plain:
+        limits = replace(limits, borrowing=(QueryKind.COVER,))
     for path, inputs in zip(paths, read_each(paths), strict=True):
-        revisions.append(Revision(inputs.loaded[0], limits or Limits(), Progress(progress)))
+        revisions.append(Revision(inputs.loaded[0], limits, Progress(progress), plain=plain))
         if inputs.has_repository or not revisions[-1].layout.nodes:
             raise not_a_design(path)
-    return tabulated(revisions, paths, output)
+    with keeping_workers():
+        return tabulated(revisions, paths, output)
 
 
 def not_a_design(path: AnyPath) -> InputError:

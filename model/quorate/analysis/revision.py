@@ -47,12 +47,14 @@ class Revision:
     """The results, if a search for fixes already has them."""
     spared_nodes: frozenset[str] = frozenset()
     """The nodes whose own faults are not simulated."""
+    plain: bool = False
+    """Whether to omit the generic properties, as `check` does without -v."""
 
     @cached_property
     def checked(self) -> Checked:
         if self.known is not None:
             return Checked(self.loaded, self._cross_checked(self.known))
-        return self._check(Selection.of(self.loaded))
+        return self._check(Selection.of(self.loaded, plain=self.plain))
 
     @cached_property
     def parts(self) -> list[Result]:

@@ -96,7 +96,8 @@ def compare(
             raise InputError(
                 "--junit, --sarif and --markdown report a change; name two inputs, or use -o"
             )
-        table = compare_designs(before, after, *others, progress=status, **options)
+        paths = before, after, *others
+        table = compare_designs(*paths, progress=status, plain=not as_json, **options)
         finish(json_output(table.to_json()) if as_json else design_lines(table), table.exit_code)
     formats.ready([before, after])
     with publishing_errors(formats):
