@@ -153,6 +153,7 @@ def _serve_alone(
     """Runs in the new process."""
     # Searching the inherited objects for cycles would copy all their memory pages.
     gc.freeze()
+    _keep_freed_memory()
     if ours is not None:
         ours.close()
     _take_signals()
@@ -166,6 +167,15 @@ def _serve_alone(
         if _tracebacks_are_wanted():
             sys.excepthook(*sys.exc_info())
         os._exit(1)
+
+
+def _keep_freed_memory() -> None:
+    """Spare each new z3 context the page faults for the memory that the last one freed.
+
+    glibc keeps up to twice the size of the largest block below 32 MiB that was freed so far (see
+    M_MMAP_THRESHOLD in mallopt(3)). This block's pages are never touched.
+    """
+    bytes(31 * 2**20)
 
 
 def _tracebacks_are_wanted() -> bool:
