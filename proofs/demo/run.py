@@ -1,16 +1,20 @@
 """The tour that `make demo` runs: a failing check, a comparison of designs, and two diagrams.
 
 The only argument is the output folder. The exit code is 0 if every verdict is as expected.
+The commands share one process and its workers, so that quorate is loaded only once.
 """
 
 import shlex
 import shutil
-import subprocess
 import sys
+from contextlib import chdir, redirect_stdout
+from io import StringIO
 from itertools import takewhile
 from pathlib import Path
 
+from quorate.__main__ import program
 from quorate.report.text.table import wrapped
+from quorate.workers.pool import keeping_workers
 
 COLUMNS = 100
 
@@ -18,11 +22,15 @@ COLUMNS = 100
 def run(command: str, folder: Path, exit_code: int) -> list[str]:
     """Show a quorate command and return its output. Any other exit code ends the demo."""
     print(f"$ quorate {command}", flush=True)
-    arguments = [sys.executable, "-m", "quorate", *shlex.split(command)]
-    done = subprocess.run(arguments, cwd=folder, stdout=subprocess.PIPE, text=True, check=False)
-    if done.returncode != exit_code:
-        sys.exit(f"{done.stdout}The demo expected exit code {exit_code}, not {done.returncode}.")
-    return [wrapped(line, COLUMNS) for line in done.stdout.splitlines() if line]
+    sys.argv[1:] = shlex.split(command)
+    output = StringIO()
+    try:
+        with chdir(folder), redirect_stdout(output):
+            program()
+    except SystemExit as end:
+        if end.code != exit_code:
+            sys.exit(f"{output.getvalue()}The demo expected exit code {exit_code}, not {end.code}.")
+    return [wrapped(line, COLUMNS) for line in output.getvalue().splitlines() if line]
 
 
 def main(folder: Path) -> None:
@@ -49,4 +57,5 @@ def main(folder: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]))
+    with keeping_workers():
+        main(Path(sys.argv[1]))
