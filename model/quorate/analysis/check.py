@@ -56,6 +56,7 @@ def check(
     mutants: bool = False,
     diagram: AnyPath | None = None,
     run_specs: bool = False,
+    fixes: bool = True,
 ) -> CheckReport:
     """Check the properties of the clusters or specs in each file or folder, and of spec classes.
 
@@ -64,7 +65,8 @@ def check(
     `output` folder. `sizes` and `constants` override the values in specs. With `mutants`, the
     report notes any spec guards that no property depends on. `diagram` is an .svg, .png or .dot
     file for the first failure, or for the property that `claims` selects. With `run_specs`, the
-    specs that a folder's quorate.toml lists are run and checked too.
+    specs that a folder's quorate.toml lists are run and checked too. `fixes=False` skips the search
+    for fixes, which changes no verdict.
 
     Raises `InputError` for invalid input. If only some clusters in a folder are invalid, the report
     lists them as `unreadable` instead.
@@ -87,7 +89,8 @@ def check(
         elif supplement is not None:
             raise InputError("a spec has no settings file; remove the supplement")
         loaded = [*inputs.loaded, *classes]
-        clusters = [*check_each(loaded, claims, output, limits, progress, mutants=mutants)]
+        checks = check_each(loaded, claims, output, limits, progress, mutants=mutants, fixes=fixes)
+        clusters = [*checks]
     drawn = draw_first(clusters, file) if file else None
     return CheckReport(clusters, unreadable=inputs.unreadable, diagram=drawn, gaps=inputs.gaps)
 
@@ -153,11 +156,14 @@ def check_each(
     explain: bool = False,
     plain: bool = False,
     mutants: bool = False,
+    fixes: bool = True,
+    preview: Callable[[Checked], object] = lambda _: None,
 ) -> Iterator[Checked]:
     """Run `check`, yielding each cluster's results as soon as they are ready.
 
     Set `explain` to save time if you will read every counterexample. `plain` omits generic
-    properties, and lets the traces of covers vary between runs.
+    properties, and lets the traces of covers vary between runs. `preview` receives a failing
+    cluster's results before the search for its fix begins.
     """
     with renderer(wanted=output is not None) as render:
         writer = ArtifactWriter(optional_path(output), render)
@@ -172,7 +178,8 @@ def check_each(
                 checked = check_loaded(
                     loaded, selection, limits, Progress(progress), writer, called, explain=explain
                 )
-                checked = with_fix(checked, limits, progress)
+                checked = replace(checked, skips_fixes=not fixes)
+                checked = with_fix(checked, limits, progress, preview)
             writer.draw_fixes(checked)
             if mutants:
                 notes = unneeded_guards(selection, checked.results, limits, Progress(progress))
@@ -191,7 +198,12 @@ def check_titles(loaded: Loaded[Any], titles: Set[str]) -> Checked:
         return with_fix(check_loaded(loaded, selection, None, Progress(), writer, always("")))
 
 
-def with_fix(checked: Checked, limits: Limits | None = None, progress: Show = ignore) -> Checked:
+def with_fix(
+    checked: Checked,
+    limits: Limits | None = None,
+    progress: Show = ignore,
+    preview: Callable[[Checked], object] = lambda _: None,
+) -> Checked:
     """If a cluster fails, add the first verified fix as `advice`, or why none was found.
 
     A baseline fails in every run of the gate, which should not wait for the same search each time.
@@ -201,7 +213,9 @@ def with_fix(checked: Checked, limits: Limits | None = None, progress: Show = ig
     if loaded.is_baseline or loaded.family is CLAIM_FILES or are_of_specs(results):
         return checked
     limits = limits or Limits()
-    if fails or (checked.estimate and checked.estimate.marked(Mark.FAIL)):
+    needs_fix = fails or (checked.estimate and checked.estimate.marked(Mark.FAIL))
+    if needs_fix and not checked.skips_fixes:
+        preview(checked)
         from quorate.analysis.fixes import first_fix  # noqa: PLC0415 - a pass needs no advice
 
         checked = replace(checked, advice=first_fix(loaded, results, limits, Progress(progress)))

@@ -1,5 +1,6 @@
 """The command `check`. It is alone here, so that it does not wait for the imports of others."""
 
+import sys
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -25,7 +26,7 @@ from quorate.cli.shared import (
     with_limits,
     with_settings,
 )
-from quorate.cli.streams import Printer, StatusLine, complain, complain_about
+from quorate.cli.streams import Preview, Printer, StatusLine, complain, complain_about
 from quorate.cli.watch import temporary_hints, watch
 from quorate.report.files.diagram import diagram_file
 from quorate.report.formats import Formats
@@ -48,6 +49,33 @@ def _default_files() -> list[Path]:
     if file := project_file_for(Path()):
         return [file.parent]
     raise click.UsageError("there is no quorate.toml here; name a file or folder to check")
+
+
+def _lines(
+    checked: Checked,
+    before: Checked | None,
+    read: Inputs,
+    output: Path | None,
+    *,
+    quiet: bool,
+    detailed: bool,
+    lemmas: bool,
+) -> Iterator[str]:
+    """Yield one cluster's report, or what has changed since the check `before` it."""
+    is_spec = spec_text.are_of_specs(checked.results)
+    is_brief = quiet or (read.has_repository and not (detailed or is_spec))
+    if is_spec:
+        yield from spec_text.lines(checked.report, quiet=quiet, every_run=detailed, lemmas=lemmas)
+    elif before is not None:
+        yield from check_text.change_lines(before, checked)
+    elif detailed:
+        yield from check_text.lines(checked, quiet=quiet)
+    else:
+        yield from summary.lines(checked.report, quiet=is_brief)
+    named = () if is_spec or before else summary.diagrams(checked.report, verbose=detailed)
+    yield from check_text.file_lines(checked.written, output, quiet=is_brief, named=named)
+    if len(read.loaded) > 1 and not is_brief:
+        yield ""
 
 
 def _conclude(
@@ -108,6 +136,7 @@ def _conclude(
 @with_settings
 @click.option("--mutants", is_flag=True, help="List the guards of a spec that no property needs.")
 @click.option("--lemmas", is_flag=True, help="Print the lemmas that were inferred for a spec.")
+@click.option("--no-fixes", is_flag=True, help="Report failures without searching for a fix.")
 @with_limits
 @scheduler_option
 @with_formats
@@ -133,6 +162,7 @@ def check(
     settings: Settings,
     mutants: bool,
     lemmas: bool,
+    no_fixes: bool,
     limits: Limits,
     formats: Formats,
     as_json: bool,
@@ -167,28 +197,19 @@ def check(
     def lines(checked: Checked, read: Inputs) -> Iterator[str]:
         before = previous.get(checked.loaded.source) if watched else None
         previous[checked.loaded.source] = checked
-        is_spec = spec_text.are_of_specs(checked.results)
-        is_brief = quiet or (read.has_repository and not (detailed or is_spec))
-        if is_spec:
-            yield from spec_text.lines(
-                checked.report, quiet=quiet, every_run=detailed, lemmas=lemmas
-            )
-        elif before is not None:
-            yield from check_text.change_lines(before, checked)
-        elif detailed:
-            yield from check_text.lines(checked, quiet=quiet)
-        else:
-            yield from summary.lines(checked.report, quiet=is_brief)
-        named = () if is_spec or before else summary.diagrams(checked.report, verbose=detailed)
-        yield from check_text.file_lines(checked.written, output, quiet=is_brief, named=named)
-        if len(read.loaded) > 1 and not is_brief:
-            yield ""
+        return _lines(checked, before, read, output, quiet=quiet, detailed=detailed, lemmas=lemmas)
 
     def run(decided: Callable[[int], object]) -> int:
         formats.ready(inputs)
         printer = Printer(leaves_files=bool(output or diagram or formats.wanted) or is_annotated())
-        clusters = []
+        clusters, preview = list[Checked](), Preview()
         status = StatusLine(shown=not (as_json or quiet)).write
+
+        def show_failures(checked: Checked) -> None:
+            if sys.stdout.isatty() and sys.stderr.isatty() and not (as_json or quiet):
+                decided(CheckReport([*clusters, checked], unreadable=read.unreadable).exit_code)
+                preview.show(summary.headlines(checked.report))
+
         with publishing_errors(formats, as_json=as_json), diagram_file(diagram, inputs) as file:
             if changed and not (supplement or settings):
                 read = read_changed(files, run_specs=run_specs)
@@ -204,7 +225,10 @@ def check(
                 explain=as_json,
                 plain=plain,
                 mutants=mutants,
+                fixes=not no_fixes,
+                preview=show_failures,
             ):
+                preview.erase()
                 clusters.append(checked)
                 decided(CheckReport(clusters, unreadable=read.unreadable).exit_code)
                 if not as_json:

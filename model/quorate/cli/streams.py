@@ -15,6 +15,7 @@ from typing import Any, TextIO, cast
 import click
 
 from quorate.errors import InputError, QuorateError
+from quorate.report.text.table import folded
 from quorate.text import escaped, inert
 
 _COLOUR = re.compile(r"(\x1b\[(?:[012]|(?:[012];)?3[0-7])m)")
@@ -158,6 +159,29 @@ class StatusLine:
             end = "" if line else "\r"
             print(f"\r{line:{self.length or 1}}", end=end, file=unfiltered_errors(), flush=True)
             self.length = len(line)
+
+
+@dataclass
+class Preview:
+    """Lines above the status line, which a terminal shows until the report replaces them."""
+
+    height: int = 0
+
+    def show(self, lines: Iterable[str]) -> None:
+        size = shutil.get_terminal_size()
+        rows = [row for line in lines for row in folded(line, max(20, size.columns) - 1)]
+        # A row that has scrolled off the screen could not be erased.
+        rows = rows[: max(2, size.lines - 2)]
+        print(*rows, sep="\n", file=sys.stderr, flush=True)
+        self.height = len(rows)
+
+    def erase(self) -> None:
+        """Leave an empty line instead if the cursor may not move, as on a Windows console."""
+        if self.height:
+            is_dumb = os.environ.get("TERM", "") in {"", "dumb"}
+            ending = "\n" if is_dumb else f"\r\x1b[{self.height}A\x1b[J"
+            print(ending, end="", file=unfiltered_errors(), flush=True)
+        self.height = 0
 
 
 LOG_INTERVAL = 15.0

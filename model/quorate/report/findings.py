@@ -143,6 +143,11 @@ class Finding:
             fixes = [*self.remedies]
         return [self.fix.text, *fixes] if self.fix else fixes
 
+    def without_search(self) -> "Finding":
+        """Offer a search for a fix. The usual "full search" implies that a short one has failed."""
+        hints = [Hint.of("To search for a fix", self.advise)] if self.advise else []
+        return replace(self, remedies=[*self.remedies, *hints], advise="")
+
     def to_json(self) -> dict[str, Any]:
         return {
             "mark": self.mark.value,

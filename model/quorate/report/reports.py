@@ -80,6 +80,8 @@ class Checked:
     estimate: Estimate | None = field(default=None, kw_only=True, compare=False, repr=False)
     """The waits, the data answers and the objectives, if the check is `complete`."""
     causes: SharedCauses = field(default_factory=dict, kw_only=True, compare=False, repr=False)
+    skips_fixes: bool = field(default=False, kw_only=True, repr=False)
+    """Whether the user has turned off the search for a fix."""
 
     def __post_init__(self) -> None:
         # A field rather than a property, so that copies share the answers.
@@ -104,6 +106,8 @@ class Checked:
         report = ReportBuilder(
             self.loaded, self.results, self.differences, self.complete, self.estimate
         ).report()
+        if self.skips_fixes:
+            report = replace(report, findings=[f.without_search() for f in report.findings])
         if not (self.advice or self.causes):
             return report
         from quorate.report.fixes import with_causes, with_fixes  # noqa: PLC0415 - rare in a pass

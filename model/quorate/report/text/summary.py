@@ -59,6 +59,13 @@ def lines(
     yield from remark_lines(report if verbose else _brief(report))
 
 
+def headlines(report: Report) -> Iterator[str]:
+    """Yield the first failures without labels or a count, because a fix may merge them."""
+    yield escaped(f"Found so far in {report.title} (the full report follows):")
+    for failure in report.marked(Mark.FAIL)[:_MOST_COUNTEREXAMPLES]:
+        yield escaped(f"  {failure.text}")
+
+
 def _brief(report: Report) -> Report:
     """Leave out an estimate that would distract from the failures, and a minor caveat."""
     report = replace(report, caveat=brief_caveat(report.caveat))

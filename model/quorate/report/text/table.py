@@ -77,7 +77,7 @@ def fitted_columns(lines: Sequence[Sequence[str]]) -> str:
     for _ in range(sum(widths) + 2 * len(widths[1:]) - _width()):
         if wide := [index for index, width in enumerate(widths) if width > least[index]]:
             widths[max(wide, key=widths.__getitem__)] -= 1
-    rows = (row for line in lines for row in zip_longest(*map(_folded, line, widths), fillvalue=""))
+    rows = (row for line in lines for row in zip_longest(*map(folded, line, widths), fillvalue=""))
     return "\n".join(_padded([*row, ""], [*widths, 0]).rstrip() for row in rows)
 
 
@@ -85,7 +85,8 @@ def _longest_word(text: str) -> int:
     return max(map(_columns, text.split()), default=1)
 
 
-def _folded(text: str, width: int) -> list[str]:
+def folded(text: str, width: int) -> list[str]:
+    """Break text into lines of at most `width` columns, within a word if necessary."""
     if _columns(text) <= width:
         return [text]
     # textwrap counts characters, and an East Asian character takes two columns.
