@@ -1,4 +1,4 @@
-"""Runs the test files in parts, each in a new pytest process, for `make test-all`.
+"""Runs the test files in parts, each in a new pytest process, as CI does.
 
 python -m tests.in_parts REPORT.xml [PYTEST OPTION...]
 
@@ -13,6 +13,8 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from xml.etree import ElementTree
+
+import pytest
 
 from quorate.checker.parallel.run import cores
 
@@ -68,12 +70,13 @@ def main(report, *options):
         print(f"{float(case.get('time', 0)):7.1f} s  {case.get('classname')}::{case.get('name')}")
     failures = 0
     for files, (done, _) in zip(parts(), outcomes, strict=True):
-        if done.returncode:
+        if done.returncode not in {pytest.ExitCode.OK, pytest.ExitCode.NO_TESTS_COLLECTED}:
             failures += 1
             # The part's own output may be thousands of lines above, or cut from the log.
             print(f"{part_name(files)} failed:", *done.stdout.splitlines()[-LAST_LINES:], sep="\n")
     print(f"{len(cases)} tests in {len(outcomes)} parts, of which {failures} failed")
-    return 1 if failures else 0
+    # A marker may select no test of one part, but an empty run is a mistake.
+    return 1 if failures or not cases else 0
 
 
 if __name__ == "__main__":

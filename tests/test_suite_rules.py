@@ -1,8 +1,11 @@
-"""The rules in conftest.py, which make sure that CI runs every test function."""
+"""The rules in conftest.py and in_parts.py, which make sure that CI runs every test function."""
+
+from subprocess import CompletedProcess
+from xml.etree import ElementTree
 
 import pytest
 
-from tests import conftest
+from tests import conftest, in_parts
 
 pytest_plugins = ["pytester"]
 
@@ -46,3 +49,17 @@ def test_a_swept_case_can_be_selected_by_its_id(run):
 def test_an_unexpected_skip_fails_in_ci(run, monkeypatch, ci, source, outcome):
     monkeypatch.setenv("CI", ci)
     assert run(source) == {outcome: 1}
+
+
+@pytest.mark.parametrize(("codes", "expected"), [((0, 5), 0), ((1, 5), 1), ((5, 5), 1)])
+def test_a_part_may_select_no_test_but_the_whole_run_may_not(
+    tmp_path, monkeypatch, codes, expected
+):
+    def run_part(files, _options):
+        code = int(files[0].name)
+        cases = "" if code == pytest.ExitCode.NO_TESTS_COLLECTED else "<testcase/>"
+        return CompletedProcess([], code, ""), [ElementTree.XML(f"<testsuite>{cases}</testsuite>")]
+
+    monkeypatch.setattr(in_parts, "parts", lambda: [[in_parts.TESTS / str(code)] for code in codes])
+    monkeypatch.setattr(in_parts, "run_part", run_part)
+    assert in_parts.main(tmp_path / "report.xml") == expected
