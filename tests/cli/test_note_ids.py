@@ -6,9 +6,9 @@ import re
 import pytest
 
 from tests.cli.running import quorate, refused
-from tests.cli.test_pytest_plugin import COROSYNC
+from tests.cli.small_inputs import COROSYNC
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 WINDOWS = """name = "lab"
 nodes = ["A", "B"]

@@ -5,6 +5,7 @@ from importlib.metadata import entry_points
 import pytest
 
 from quorate.checker.installed import family_named
+from tests.cli.small_inputs import COROSYNC
 
 pytestmark = pytest.mark.slow
 
@@ -183,28 +184,6 @@ def test_a_spec_in_a_test_module_is_a_fixture(pytester):
     pytester.inline_run(*PLUGIN, "test_own.py").assertoutcome(passed=1)
 
 
-COROSYNC = """\
-totem {
-    version: 2
-    cluster_name: pair
-}
-nodelist {
-    node {
-        name: oak
-        nodeid: 1
-        ring0_addr: 192.0.2.1
-    }
-    node {
-        name: elm
-        nodeid: 2
-        ring0_addr: 192.0.2.2
-    }
-}
-quorum {
-    provider: corosync_votequorum
-    two_node: 1
-}
-"""
 CRM = "node 1: oak\nnode 2: elm\nprimitive web Dummy \\\n  op monitor interval=10s\n"
 
 

@@ -8,7 +8,7 @@ import pytest
 from quorate.checker import selection
 from tests.cli import running
 from tests.cli.running import quorate
-from tests.cli.test_pytest_plugin import COROSYNC
+from tests.cli.small_inputs import COROSYNC
 
 pytestmark = pytest.mark.slow
 
