@@ -137,11 +137,9 @@ def pytest_collection() -> Generator[None, object, object]:
         gc.enable()
 
 
-@pytest.fixture(scope="module", autouse=True)
-def _collected_once() -> Iterator[None]:
-    """What survives a test file is mostly in caches. Later collections, including the five with
-    which pytest ends, need not visit these millions of objects again."""
-    yield
+def pytest_runtest_setup() -> None:
+    """What survives a test is mostly in caches. Later collections, including the five with which
+    pytest ends, need not visit these millions of objects again."""
     gc.collect()
     gc.freeze()
 

@@ -59,6 +59,7 @@ def test_every_name_exists_and_is_documented():
 
 
 @pytest.mark.parametrize("kind", [str, Path])
+@pytest.mark.usefixtures("without_fixes")
 def test_check_returns_verdicts_and_runs(pair, kind):
     report = quorate.check(kind(pair), claims=["no-split-brain", SURVIVES])
     proved, refuted = report.results

@@ -36,9 +36,17 @@ LEVEL = {package: level for level, layer in enumerate(LAYERS) for package in lay
 WINDOWS = "quorate.families.windows"
 
 
+def statements(node):
+    """Like `ast.walk`, but skips the expressions, which are most of a tree."""
+    for block in ("body", "handlers", "cases", "orelse", "finalbody"):
+        for inner in getattr(node, block, ()):
+            yield inner
+            yield from statements(inner)
+
+
 def imported(source, package):
     """Every dotted name that the source imports, also inside functions."""
-    for node in ast.walk(ast.parse(source)):
+    for node in statements(ast.parse(source)):
         match node:
             case ast.Import(names=names):
                 yield from (alias.name for alias in names)
@@ -82,6 +90,7 @@ def test_a_package_imports_only_from_lower_layers(package):
     assert not {other for other in used - {package} if LEVEL.get(other, -1) >= LEVEL[package]}
 
 
+@cache
 def import_graph():
     return nx.DiGraph(
         (module, name if name in FILES else name.rpartition(".")[0])

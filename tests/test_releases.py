@@ -133,6 +133,7 @@ def keys(data, path=""):
         ("show lines/survives-crash-1.txt", 0),
     ],
 )
+@pytest.mark.usefixtures("without_fixes")
 def test_json_has_the_released_keys_and_exit_code(files, command, code):
     run = quorate(*command.split(), "--json")
     assert run.returncode == code, run.stderr
@@ -358,8 +359,11 @@ def verdicts_in(results):
     rows(ALL[2:], stored_commands, SWEPT_COMMANDS),
     indirect=["files"],
 )
-def test_a_stored_command_has_its_keys_verdicts_and_exit_code(files, name):
+def test_a_stored_command_has_its_keys_verdicts_and_exit_code(files, name, request):
     recorded = read_json("results/commands.json")[name]
+    released = read_json(files / "results" / f"{name}.json")
+    if not any(key.endswith(".fix") for key in keys(released)):
+        request.getfixturevalue("without_fixes")
     if name in {"check-sentinel", "what-if-sentinel"}:
         # The release overlooked protected mode. Its results are right once that is switched off.
         assert quorate("what-if", "sentinel", "crash cache1").returncode == 3
@@ -367,7 +371,7 @@ def test_a_stored_command_has_its_keys_verdicts_and_exit_code(files, name):
             path.write_text(path.read_text(encoding="utf-8") + "protected-mode no\n", "utf-8")
     run = quorate(*recorded["command"], "--json")
     assert run.returncode == recorded["exit_code"], run.stdout + run.stderr
-    released, current = read_json(files / "results" / f"{name}.json"), json.loads(run.stdout)
+    current = json.loads(run.stdout)
     # Which keys a step has depends on its action, and check may find another shortest run.
     assert not {key for key in keys(released) - keys(current) if ".steps." not in key}
     if name.startswith("check"):
@@ -485,6 +489,7 @@ def fault_scopes(results):
 
 @of_seventh
 @pytest.mark.parametrize("name", ["check-cluster-file", "check-settings-file"])
+@pytest.mark.usefixtures("without_fixes")
 def test_a_stored_acceptance_still_covers_only_its_fault(files, name):
     run = quorate(*read_json("results/commands.json")[name]["command"], "--json")
     assert (
@@ -591,6 +596,7 @@ def test_the_claim_file_of_the_first_readme_is_proved_in_spawned_workers(files):
         ("show-groups", "show lines/no-dual-activity.txt", 0),
     ],
 )
+@pytest.mark.usefixtures("without_fixes")
 def test_json_has_the_keys_and_exit_code_of_the_first_release(files, result, command, code):
     run = quorate(*command.split(), "--json")
     assert run.returncode == code, run.stderr

@@ -57,6 +57,7 @@ def test_what_one_answer_finds_wrong_no_other_calls_fine(tmp_path):
     assert "Not safely, because DB may lose data." in answers
 
 
+@pytest.mark.usefixtures("without_fixes")
 def test_a_proof_that_leaves_out_a_site_says_so(tmp_path):
     asked = ("--claim", "can-run-without-site", "--claim", "survives-site(1)")
     assert "PROVED if no site failure stops the cluster" in said(

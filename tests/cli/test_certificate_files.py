@@ -15,7 +15,7 @@ from quorate.report.files.writing import write
 from tests.cli.running import CLUSTERS, quorate
 from tests.sweeping import one_in
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 SHARE = CLUSTERS / "two-nodes-share.toml"
 ALONE = """\
@@ -88,7 +88,6 @@ def test_another_cluster_leaves_the_certificates_of_the_first_alone(tmp_path):
     assert quorate("recheck", folder).returncode == 0
 
 
-@pytest.mark.usefixtures("without_fixes")
 def test_what_is_not_proved_any_more_leaves_nothing(tmp_path):
     """Without the third vote, the two nodes do not survive a partition."""
     folder = checked(tmp_path, "survives-partition(1)", "no-split-brain")

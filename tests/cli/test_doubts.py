@@ -8,7 +8,7 @@ import pytest
 import quorate as api
 from tests.cli.running import quorate, refused
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 PROOFS = Path(__file__).parents[2] / "proofs"
 UNREAD = "the unread .with.toml file does not apply to this cluster"
@@ -73,7 +73,6 @@ def test_every_command_states_a_condition(folder):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("other", ["databases/two-sentinels", "demo"])
-@pytest.mark.usefixtures("without_fixes")
 @pytest.mark.sampled
 def test_a_second_cluster_in_the_folder_prevents_a_pass_until_it_is_accepted(folder, other):
     shutil.copytree(PROOFS / other, folder, dirs_exist_ok=True)

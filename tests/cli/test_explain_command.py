@@ -89,6 +89,7 @@ def test_an_unknown_id_is_refused_with_a_suggestion(name, expected):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("without_fixes")
 def test_the_printed_entry_accepts_the_failure(tmp_path):
     quorate("init", "corosync-split-brain", "-o", "corosync.conf", cwd=tmp_path)
     (tmp_path / "a.toml").write_text(accept_entry("no-split-brain"), encoding="utf-8")

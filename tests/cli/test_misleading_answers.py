@@ -157,6 +157,7 @@ def test_rivals_that_share_one_node_do_not_excuse_a_group_from_its_promises(chec
     assert check(PAIR + crowd, "can-be-drained of G").returncode == 1
 
 
+@pytest.mark.usefixtures("without_fixes")
 def test_a_name_at_the_start_of_a_sentence_keeps_its_spelling(check):
     assert ". app is never restarted" in check(PAIR + NEVER_RESTARTED, "not-left-failed").stdout
 

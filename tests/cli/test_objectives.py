@@ -88,6 +88,7 @@ def test_advice_meets_the_objective_or_says_that_it_cannot(cluster):
 
 
 @pytest.mark.parametrize(("objective", "code"), [("takeover = 30", 1), ("data_loss = false", 3)])
+@pytest.mark.usefixtures("without_fixes")
 def test_audit_and_review_agree_with_check(cluster, tmp_path_factory, objective, code):
     path, output = cluster(objective), tmp_path_factory.mktemp("out")
     assert quorate("audit", path.parent, "-o", output / "audit").returncode == code

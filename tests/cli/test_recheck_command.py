@@ -18,7 +18,7 @@ from quorate.evidence.certificates.texts import json_text
 from tests.cli.running import CLUSTERS, quorate, refused
 from tests.evidence.forging import list_contents, redigest
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 SHARE = CLUSTERS / "two-nodes-share.toml"
 CLAIMS = ("survives-crash(1)", "survives-witness(1)")

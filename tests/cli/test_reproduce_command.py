@@ -25,6 +25,8 @@ from tests.cli.running import CLUSTERS, quorate
 from tests.judging import hour
 from tests.oracles.database_files import PATRONI, changed, on_disk, without
 
+pytestmark = pytest.mark.usefixtures("without_fixes")
+
 PAIR = Cluster("pair", (Node("a", 1), Node("b", 2)))
 HOSTILE = Cluster(
     "END\n}\n$(exit)", (Node("../a;b 'c", 7), Node("`d`\nEND", 4_000_000)), two_node=True

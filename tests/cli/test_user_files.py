@@ -31,6 +31,7 @@ POSIX = pytest.mark.skipif(sys.platform == "win32", reason="needs links and name
     ],
 )
 @pytest.mark.sampled
+@pytest.mark.usefixtures("without_fixes")
 def test_a_file_in_the_way_is_kept_and_named(tmp_path, name, command):
     cluster, mine = tmp_path / "pair.toml", tmp_path / "out" / name
     cluster.write_text(PAIR, encoding="utf-8")

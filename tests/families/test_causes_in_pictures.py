@@ -8,7 +8,7 @@ import quorate
 from quorate.analysis.show import show
 from quorate.families.kit.runs import Counterexample, Look
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 RUNS = Path(__file__).parents[2] / "diagrams" / "runs.txt"
 TWO_NODE = "two_node: quorum is 1"

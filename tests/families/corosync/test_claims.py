@@ -339,6 +339,7 @@ def test_names_in_commands_are_quoted_and_every_edit_can_be_undone():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("without_fixes")
 def test_check_tells_the_votes_and_its_trace_line_and_certificates_are_confirmed(tmp_path):
     conf = write(tmp_path, [2, 1])
     (tmp_path / "s.txt").write_text(status((2, 1)), encoding="utf-8")

@@ -87,6 +87,7 @@ def test_patroni_may_skip_a_replica_until_it_catches_up(load):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("without_fixes")
 def test_steps_whose_timing_matters_are_not_proved(folder):
     steps = [f"cut {MASTER} {REPLICA}", f"crash {MASTER}"]
     text = f"[survives]\nwhat_if = [{{name = 'a', steps = {steps}}}]"

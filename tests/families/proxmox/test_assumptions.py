@@ -11,7 +11,7 @@ from quorate.families.proxmox.family import Proxmox
 from tests.cli.running import posix_only
 from tests.families.proxmox.folders import FILES, STATUS, STORAGE, exported, read, unknown, write
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 BACK = "comes-back-after-crash of vm:200"
 VM, CT = "nodes/oak/qemu-server/200.conf", "nodes/yew/lxc/300.conf"

@@ -9,6 +9,7 @@ from tests.families.proxmox.folders import write
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("without_fixes")
 def test_many_equal_guests_that_fail_are_counted(tmp_path):
     ids = range(400, 409)
     files = {f"nodes/oak/qemu-server/{number}.conf": "scsi0: thin:disk\n" for number in ids}

@@ -4,6 +4,8 @@ import pytest
 
 from tests.cli import running
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 
 @pytest.mark.slow
 def test_a_witness_also_fixes_the_patching_of_two_nodes(tmp_path):

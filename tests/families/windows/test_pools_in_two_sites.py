@@ -16,6 +16,8 @@ from quorate.families.windows.counting.wiring import Component, Wiring
 from quorate.families.windows.readers import parse_native
 from tests.families.windows.two_sites import campus, two_sites
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 
 def wired(votes, copies):
     return Wiring(parse_native(two_sites(votes, campus(copies)), "c.toml").cluster, Exposure())

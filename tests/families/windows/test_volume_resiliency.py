@@ -18,7 +18,7 @@ from quorate.families.windows.readers import parse_native, read_cluster
 from quorate.families.windows.readers.exports.reading import read_export
 from quorate.families.windows.what_if.outcomes import Outcomes
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 DOUBT = "unknown-volume-resiliency"
 
@@ -58,7 +58,6 @@ def online_after(text, *steps):
     ("resiliency", "tolerated"),
     [("", 2), ("simple", 0), ("two-way-mirror", 1), ("single-parity", 1), ("dual-parity", 2)],
 )
-@pytest.mark.usefixtures("without_fixes")
 @pytest.mark.sampled
 def test_check_what_if_and_availability_agree_on_the_tolerance(tmp_path, resiliency, tolerated):
     for lost in filter(None, (tolerated, tolerated + 1)):
@@ -267,7 +266,6 @@ LAYOUTS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("layout", LAYOUTS)
-@pytest.mark.usefixtures("without_fixes")
 @pytest.mark.sampled
 def test_the_layout_decides_whether_a_site_may_fail(tmp_path, layout):
     text, survives = LAYOUTS[layout]

@@ -4,6 +4,8 @@ import pytest
 
 import quorate
 
+pytestmark = pytest.mark.usefixtures("without_fixes")
+
 
 @pytest.mark.slow
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from quorate.families.windows.family import Windows
 from quorate.families.windows.readers import parse_native
 from tests.families.windows.two_sites import STATIC, campus, two_sites
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 TWO = "survives-two-harmless-faults"
 PATCHING = ["planned stop", "crash"]

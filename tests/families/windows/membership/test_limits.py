@@ -4,6 +4,8 @@ import pytest
 
 import quorate
 
+pytestmark = pytest.mark.usefixtures("without_fixes")
+
 ISOLATION, TWO = "survives-isolation(1)", "survives-two-harmless-faults"
 CLOUD = 'quorum.mode = "node-and-cloud-majority"\nwitness.name = "W"\n'
 NO_WITNESS = 'quorum.mode = "node-majority"\n'

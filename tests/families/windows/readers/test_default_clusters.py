@@ -17,6 +17,8 @@ from tests.families.windows.readers.default_clusters import (
 from tests.families.windows.readers.printed import apart, table
 from tests.real_powershell import run_powershell
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 
 def with_numbers(export):
     numbers = {word: number for _, word, number, _ in CONTENTS["parts"].values()}

@@ -7,7 +7,7 @@ import pytest
 import quorate
 from quorate.families.windows.readers import read_cluster
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 OUTSIDE, VOLUME = r"\\fs.corp.example\w", r"C:\ClusterStorage\V1"
 MACHINE, CONFIGURATION = "Virtual Machine APP", "Virtual Machine Configuration APP"
