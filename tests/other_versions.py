@@ -109,7 +109,8 @@ def try_newest(folder):
     run(*INSTALL, str(ROOT), "pytest", "pytest-timeout", "hypothesis", "typing-extensions")
     try_each_family(run)
     # The compiler of specs reads syntax trees, code objects and annotations, which change.
-    options = ("-p", "no:cacheprovider", "-W", "default", "-m", "not (slow or swept or external)")
+    marks = "(newest or not slow) and not (swept or external)"
+    options = ("-p", "no:cacheprovider", "-W", "default", "-m", marks)
     run("pytest", *options, str(ROOT / "tests" / "spec"))
 
 

@@ -1,7 +1,7 @@
-"""What `make sweep` tests in addition to `make test`: more random examples, and rows of tables that
+"""What `make sweep` tests in addition to CI: more random examples, and rows of tables that
 others represent.
 
-`make test` draws the same examples every time (see conftest.py); the sweep draws new ones.
+CI draws the same examples every time (see conftest.py); the sweep draws new ones.
 """
 
 import os
@@ -12,7 +12,7 @@ import pytest
 from hypothesis import settings
 
 TIMES = int(os.environ.get("QUORATE_SWEEP", "1"))
-"""`make sweep` uses this many times as many random examples as `make test`."""
+"""`make sweep` uses this many times as many random examples as CI."""
 
 swept = pytest.mark.swept
 """Marks a case that runs only in `make sweep`. Each function must keep an unmarked case."""
@@ -31,7 +31,7 @@ def more(rows: Iterable[Any]) -> list[Any]:
 
 
 def one_in(every: int, rows: Sequence[Any]) -> list[Any]:
-    """The rows as parameters. In `make test`, the first of each `every` rows represents the
+    """The rows as parameters. In CI, the first of each `every` rows represents the
     others."""
     return [
         pytest.param(*_values(row), marks=() if place % every == 0 else swept)

@@ -42,6 +42,7 @@ def as_json(report):
     return json.loads(json.dumps(report.to_json()))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("example", re.findall(r"```python\n(.*?)```", PAGE, re.S), ids=["1", "2"])
 def test_example_of_the_docs_runs(example, tmp_path, monkeypatch):
     monkeypatch.chdir(DOCS)
@@ -91,6 +92,7 @@ def test_verify_also_returns_mutants_and_covers():
     assert (report.exit_code, verdicts) == (1, ["proved", *2 * ["reached"], *2 * ["refuted"]])
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("silent")
 def test_review_returns_its_page(tmp_path):
     report = quorate.review(str(LEASE), output=str(tmp_path))
@@ -113,6 +115,7 @@ def test_compare_finds_no_difference_between_a_file_and_itself():
     assert (comparison.exit_code, as_json(comparison)["differing"]) == (0, [])
 
 
+@pytest.mark.slow
 def test_audit_lists_the_clusters_of_a_folder(pair, tmp_path):
     report = quorate.audit(str(pair.parent), output=str(tmp_path / "out"))
     assert [cluster.name for cluster in report.clusters] == ["Pair"]

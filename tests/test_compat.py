@@ -108,6 +108,7 @@ def test_every_module_and_name_of_the_table_has_a_target():
     assert not missing
 
 
+@pytest.mark.slow
 def test_every_attribute_of_the_table_has_a_target():
     missing = []
     for module, classes in ATTRIBUTES.items():

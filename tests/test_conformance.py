@@ -12,6 +12,8 @@ from quorate.analysis.conformance import pytest_source
 from tests.cli import running
 from tests.spec_examples import FOLDER
 
+pytestmark = pytest.mark.slow
+
 SPEC = FOLDER / "two_phase.py"
 COMMIT = runpy.run_path(str(FOLDER.parent / "implementation" / "commit.py"))
 Driver = COMMIT["Driver"]
@@ -37,7 +39,6 @@ def test_the_example_of_the_docs_passes(monkeypatch):
     assert scope["TestCommit"]().run().wasSuccessful()
 
 
-@pytest.mark.slow
 def test_the_planted_bug_is_found_and_the_printed_call_repeats_it():
     driver = COMMIT["CountingDriver"]
     machine = quorate.state_machine(SPEC, driver, refusals=True, sizes={"RM": 2})
@@ -81,7 +82,6 @@ def test_a_wrong_driver_or_run_is_an_error_and_no_pass(driver, steps, expected):
         quorate.reproduces(SPEC, driver, steps)
 
 
-@pytest.mark.slow
 def test_show_writes_a_counterexample_as_a_test_and_as_itf(tmp_path):
     report = quorate.check(
         SPEC, claims=["consistent"], sizes={"RM": 2}, limits=quorate.Limits(60, 1)

@@ -181,6 +181,7 @@ def test_tlc_refutes_a_broken_variant(spec, tmp_path):
     assert re.search(r"Error: (Invariant (?!TypeOK)|Temporal propert).* violated", output), output
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not abc.program(), reason="ABC is not installed")
 @pytest.mark.parametrize(
     ("spec", "name", "expected"),

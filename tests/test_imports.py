@@ -196,12 +196,14 @@ def test_help_does_not_load_z3():
     assert "z3" not in modules
 
 
+@pytest.mark.slow
 def test_check_does_not_load_the_other_commands():
     modules = modules_after("from quorate.cli import main; main(['check', '--help'])")
     loaded = {f"quorate.analysis{name}" for name in ("", ".check", ".inputs", ".loading")}
     assert within("quorate.analysis", modules) == loaded
 
 
+@pytest.mark.slow
 def test_the_api_does_not_load_the_optional_dask():
     modules = modules_after("from quorate import *")
     assert "z3" in modules

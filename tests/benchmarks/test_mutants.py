@@ -48,6 +48,7 @@ def formulas():
     )
 
 
+@pytest.mark.slow
 @given(formulas())
 def test_the_conjuncts_of_a_formula_are_equivalent_to_it(formula):
     solver = z3.Solver()

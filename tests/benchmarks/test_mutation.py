@@ -54,6 +54,7 @@ def test_nothing_is_killed_where_nothing_is_dropped(baseline):
         assert (same.killed, same.refuted) == ("", "")
 
 
+@pytest.mark.slow
 def test_nodes_that_form_without_votes_are_killed(baseline):
     (votes,) = baseline.mutants[guard("form", "that about side")]
     result = outcome(baseline, votes)
@@ -61,6 +62,7 @@ def test_nodes_that_form_without_votes_are_killed(baseline):
     assert result.refuted == "no-split-brain in 2"
 
 
+@pytest.mark.slow
 def test_a_cover_that_is_not_reached_is_killed(baseline):
     """If a commit makes no node outdated, all proofs still succeed; only a cover fails."""
     (silent,) = baseline.mutants[Part("commit", Dropped.UPDATE, "current")]

@@ -25,6 +25,7 @@ def test_the_answer_is_read_from_output_and_exit_code(tmp_path, program, answer)
     assert run.answer == answer
 
 
+@pytest.mark.slow
 def test_a_program_whose_child_passes_the_limit_is_ended_and_unknown(tmp_path):
     program = "import os\nprint('safe', flush=True)\nif os.fork(): os.wait()\nwhile True: pass"
     run = Bench(tmp_path, 0.2).run([sys.executable, "-c", program], "^safe")

@@ -57,6 +57,7 @@ def test_tlc_gets_the_same_sizes_and_symmetry_as_quorate(protocol):
     assert ("SYMMETRY" in configuration(protocol)) == is_symmetric
 
 
+@pytest.mark.slow
 @each_protocol
 def test_both_tools_get_every_property_and_no_broken_variant(protocol, tmp_path):
     (spec,) = load_specs(Path(protocol.arguments(tmp_path)[0]))

@@ -13,6 +13,7 @@ def labels(text):
     return re.findall(r"(?m)^(\| `.*\|) \S+ \| \S+ \|$", text)
 
 
+@pytest.mark.slow
 def test_write_replaces_the_table_with_the_same_rows_and_their_medians(tmp_path, monkeypatch):
     times = iter([(9.0, 1.0, 0), (1.0, 4.0, 0), (2.0, 8.0, 0)])
     monkeypatch.setattr(run, "timed", lambda *_: next(times, (0.0, 0.0, 0)))
@@ -34,6 +35,7 @@ def test_generated_inputs_have_the_size_and_version_that_their_rows_name(tmp_pat
         assert row.about.endswith(cluster.version.value)
 
 
+@pytest.mark.slow
 def test_inputs_of_the_usual_commands_have_the_sizes_that_their_rows_name(tmp_path):
     sizes = []
     for row in run.usual_commands(tmp_path):

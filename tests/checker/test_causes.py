@@ -71,6 +71,7 @@ def found(result: Result) -> Causes:
     return answer
 
 
+@pytest.mark.slow
 def test_a_dependency_that_is_missing_is_needed() -> None:
     kinds = [fact.kind for fact in found(refuted(PAIR, "no-lost-write")).needed]
     assert Kind.NO_DEPENDENCY in kinds
@@ -100,6 +101,7 @@ def test_with_the_dependency_nothing_is_lost() -> None:
         refuted(mended, "no-lost-write")
 
 
+@pytest.mark.slow
 def test_a_path_that_the_survivor_does_not_have_is_needed() -> None:
     disk = Witness("Q:", WitnessKind.DISK, ("A",))
     two = Cluster(

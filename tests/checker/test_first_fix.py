@@ -21,6 +21,8 @@ from quorate.checker.selection import Selection, solve
 from quorate.cli import main
 from tests.sweeping import more
 
+pytestmark = pytest.mark.slow
+
 DESIGNS = Path(__file__).parents[1] / "testdata" / "designs"
 LIMITS = Limits(processes=1)
 
@@ -41,7 +43,6 @@ def checked(path, limits=LIMITS, **options):
     return cluster
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["sql-no-witness", "corosync-split-brain", "pacemaker-late-fencing", "etcd-two-zones"]
 )
@@ -64,7 +65,6 @@ def test_a_fix_for_one_chosen_property_is_verified_against_all(example):
     assert {*multiprocessing.active_children()} <= {*before}
 
 
-@pytest.mark.slow
 @pytest.mark.spawn
 def test_independent_failures_of_windows_get_their_own_decisions(example):
     cluster = checked(example("sql-no-witness"))
@@ -78,7 +78,6 @@ def test_independent_failures_of_windows_get_their_own_decisions(example):
     assert needed_by_none.decisions_for("survives-crash(1)") == (witness, "add a node")
 
 
-@pytest.mark.slow
 def test_independent_failures_of_a_database_get_their_own_decisions(tmp_path):
     files = {
         name: text.replace("appendonly yes", 'save ""').replace("6379 2", "6379 3")
@@ -89,7 +88,6 @@ def test_independent_failures_of_a_database_get_their_own_decisions(tmp_path):
     assert fix.decisions_for("survives-crash(1)") == ("set quorum to 2",)
 
 
-@pytest.mark.slow
 def test_promising_less_is_no_fix(tmp_path, monkeypatch):
     for decisions in ("decisions._witnesses", "search.more_nodes"):
         monkeypatch.setattr(f"quorate.families.windows.advice.{decisions}", lambda *_: ())
@@ -100,9 +98,7 @@ def test_promising_less_is_no_fix(tmp_path, monkeypatch):
     assert "manual failover" not in found.tried
 
 
-@pytest.mark.parametrize(
-    "name", ["corosync-split-brain", pytest.param("sql-no-witness", marks=pytest.mark.slow)]
-)
+@pytest.mark.parametrize("name", ["corosync-split-brain", "sql-no-witness"])
 @pytest.mark.sampled
 def test_a_search_that_runs_out_of_work_says_so(example, name):
     found = checked(example(name), replace(LIMITS, first_fix_within=1)).advice
@@ -116,7 +112,6 @@ def test_an_error_in_the_search_does_not_cost_the_verdict(example, monkeypatch):
     assert "ZeroDivisionError" in found.tried
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["etcd-two-zones", *more(["patroni-same-site"])])
 @pytest.mark.usefixtures("without_fixes")
 def test_the_engines_refute_every_edit_that_the_replay_in_python_rules_out(example, name):
@@ -143,7 +138,7 @@ def test_an_unknown_result_that_the_fix_settles_is_part_of_the_failure(example):
     ("name", "word"),
     [
         ("pacemaker-late-fencing", "150"),
-        pytest.param("sql-no-witness", "share", marks=pytest.mark.slow),
+        ("sql-no-witness", "share"),
     ],
 )
 @pytest.mark.sampled
@@ -156,7 +151,6 @@ def test_the_search_goes_on_after_a_fix_that_compare_rejects(example, monkeypatc
     assert word not in " ".join(found.repairs[0].decisions)
 
 
-@pytest.mark.slow
 def test_a_defect_leaves_the_fix_for_another_mistake_unverified():
     report = checked(DESIGNS / "three-mistakes.sh").report.by_cause
     fencing, order = (finding for finding in report.findings if finding.fix)
@@ -165,7 +159,6 @@ def test_a_defect_leaves_the_fix_for_another_mistake_unverified():
     assert order.fix.is_verified
 
 
-@pytest.mark.slow
 def test_an_objective_that_the_fix_leaves_unknown_stays_a_finding(tmp_path):
     (tmp_path / "with.toml").write_text("objectives.takeover = 30", encoding="utf-8")
     report = checked(DESIGNS / "banned-and-unfenced.crm", supplement=tmp_path / "with.toml").report

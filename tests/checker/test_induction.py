@@ -15,6 +15,8 @@ from quorate.spec.debugger import Debugger
 from quorate.spec.instance import SpecInstance
 from quorate.system.cpu_time import countdown
 
+pytestmark = pytest.mark.slow
+
 
 class Node(q.Sort):
     sizes = (3, q.ANY)

@@ -39,6 +39,7 @@ def test_a_run_that_is_longer_is_found_all_the_same() -> None:
     assert len(found.trace) == steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", TOYS, ids=lambda case: case.name)
 def test_the_answer_is_that_of_any_other_claim(case: Case) -> None:
     asked = Checker(case.system, hour).find_out(case.claim, 20)

@@ -20,6 +20,8 @@ from quorate.workers.pool import map_unordered
 from quorate.workers.race import race
 from tests.engines.lock_server import lock_server
 
+pytestmark = pytest.mark.slow
+
 
 def minute():
     return 60.0
@@ -55,7 +57,6 @@ def raced(engines, remaining=minute, megabytes=2_000):
     return list(race(engines, *lock_server(3), 2, remaining, (), megabytes=megabytes))
 
 
-@pytest.mark.slow
 def test_a_crash_an_error_and_too_much_memory_leave_the_other_engines_running():
     engines = {"crashes": crashes, "raises": raises, "grows": grows, "ic3": ic3.search}
     verdicts = {verdict.engine: verdict for verdict in raced(engines, megabytes=300)}
@@ -78,7 +79,6 @@ def test_a_wrong_proof_is_no_answer():
     assert decided({"liar": lies}) == (HoldsTo, "bmc")
 
 
-@pytest.mark.slow
 def test_a_worker_of_a_pool_can_start_engines():
     answers = map_unordered(decided, [{"liar": lies, "ic3": ic3.search}], 1)
     assert list(answers) == [(0, (Proved, "ic3"))]

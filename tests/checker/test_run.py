@@ -21,6 +21,8 @@ from tests.checker.troubles import claim_file
 from tests.corpus.cases import cluster
 from tests.handmade import selection
 
+pytestmark = pytest.mark.slow
+
 LEASE = Path(__file__).parents[1] / "families" / "lease.py"
 
 
@@ -51,7 +53,6 @@ def test_every_query_is_answered_once_and_those_about_one_system_in_order() -> N
     assert [f.as_expected for f in results].count(True) == len(queries) - 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("what", "reason"),
     [

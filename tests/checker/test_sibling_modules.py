@@ -7,6 +7,8 @@ import pytest
 import quorate
 from tests.cli.running import in_a_process
 
+pytestmark = pytest.mark.slow
+
 SPEC = """\
 import quorate as q
 {imports}
@@ -81,7 +83,6 @@ def test_a_namesake_beside_the_spec_does_not_hide_a_package(neighbour, tmp_path,
     assert exit_code(spec.rename(tmp_path / "spec.py")) == 0
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("method", ["spawn", *(["fork"] if sys.platform == "linux" else [])])
 def test_workers_and_the_current_folder_do_not_mix_up_modules(method, tmp_path):
     files = write(tmp_path, "module", 3), write(tmp_path / "other", "module", 5)

@@ -10,6 +10,7 @@ from quorate.workers.processes import CHOSEN_BY, StartMethod, start_method
 from tests.checker.troubles import claim_file
 
 
+@pytest.mark.slow
 def test_queries_that_changed_meanwhile_are_not_answered(tmp_path, monkeypatch):
     monkeypatch.setenv(CHOSEN_BY, "spawn")
     source = ClaimFiles(claim_file(tmp_path, "SOUND"))
@@ -20,6 +21,7 @@ def test_queries_that_changed_meanwhile_are_not_answered(tmp_path, monkeypatch):
         assert "changed" in result.answer.reason
 
 
+@pytest.mark.slow
 def test_queries_that_cannot_be_made_again_are_not_answered(tmp_path, monkeypatch):
     monkeypatch.setenv(CHOSEN_BY, "spawn")
     source = ClaimFiles(claim_file(tmp_path, "SOUND"))

@@ -8,7 +8,7 @@ import pytest
 
 import quorate as q
 
-pytestmark = pytest.mark.spawn
+pytestmark = [pytest.mark.slow, pytest.mark.spawn]
 
 SOURCE = """\
 import quorate as q

@@ -68,6 +68,7 @@ class Rack:
         return SpecModel(self.instance)
 
 
+@pytest.mark.slow
 def test_a_family_words_its_own_claim_with_a_cover_and_a_mutant():
     mutant = SpecMutant("GREEDY", "nobody waits", Greedy)
     scenario = Rack("rack 1", ("anna", "bert"))

@@ -21,6 +21,7 @@ def claim_file(folder, code):
     return path, start.count("\n") + 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "code",
     [
@@ -71,6 +72,7 @@ def test_a_program_that_calls_quorate_keeps_the_answer_of_z3():
     assert z3.Int("a") not in [z3.Int("b")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "code",
     [

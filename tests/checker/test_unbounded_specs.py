@@ -73,6 +73,7 @@ def test_a_bug_beyond_the_numbers_that_inference_studies_prevents_the_proof(spec
     assert isinstance(AnySizeProver(model, countdown(1.5)).prove(model.properties[name]), Unknown)
 
 
+@pytest.mark.slow
 def test_the_lemma_that_z3_cannot_decide_is_named(monkeypatch):
     model, check = model_of(specs.ChannelWithLemma), Solver.check
     deliver = next(action for action in model.first_order.actions if action.name == "deliver")
@@ -120,6 +121,7 @@ def test_a_counterexample_to_induction_has_lists():
     assert step.run.steps[0].state["received"] == [value]
 
 
+@pytest.mark.slow
 def test_a_counterexample_to_induction_has_finite_sets():
     step = StepFinder(model_of(specs.CountedIds).spec, {}, countdown(60)).find("size")
     assert step.run.initial == {"counter": 1, "seen": {1}}
@@ -144,6 +146,7 @@ class FiftyIds(specs.CountedIds):
         return self.counter < 50
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "grows"),
     [(FiftyIds, False), (specs.Channel, True), (specs.Election, True), (specs.WaitingLine, False)],
@@ -259,6 +262,7 @@ def test_a_search_does_not_prove_a_property_about_every_int(tmp_path, taken, cod
     assert quorate("check", file, "--jobs", 1, "--timeout", seconds).returncode == code
 
 
+@pytest.mark.slow
 def test_an_ordered_network_needs_no_lemma_about_its_channels():
     model = model_of(specs.OrderedNetwork)
     _, engine = AnySizeProver(model, countdown(60)).prove(model.properties["no-errors"])
@@ -489,6 +493,7 @@ def lookalikes(parameters, body="pass", **sizes):
     return SpecScenario(Settings(sizes).instance(spec))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("parameters", "body", "reason"),
     [

@@ -54,6 +54,7 @@ def verdicts(tmp_path, text, **options):
     return [(result.claim.subject.name, result.verdict, result.depth) for result in results]
 
 
+@pytest.mark.slow
 def test_a_lock_is_proved_at_the_suggested_size_and_for_any_finite_size(tmp_path):
     assert verdicts(tmp_path, LOCK) == [
         ("problem, 2 node", "proved", None),
@@ -61,17 +62,20 @@ def test_a_lock_is_proved_at_the_suggested_size_and_for_any_finite_size(tmp_path
     ]
 
 
+@pytest.mark.slow
 def test_a_lock_without_its_guard_is_refuted(tmp_path):
     results = verdicts(tmp_path, LOCK.replace("(and __free used", "(and used"), sizes={"node": 3})
     assert results == [("problem, 3 node", "refuted", 1)]
 
 
+@pytest.mark.slow
 def test_what_fails_only_in_a_larger_size_is_not_proved_for_any(tmp_path):
     few = "(forall ((A node) (B node) (C node)) (not (distinct A B C)))"
     text = LOCK.replace("(and __free used", f"(and (or __free (not {few})) used")
     assert [verdict for _, verdict, _ in verdicts(tmp_path, text)] == ["proved", "unknown"]
 
 
+@pytest.mark.slow
 def test_trans_leaves_a_variable_free_that_it_does_not_mention(tmp_path):
     results = [result[1:] for result in verdicts(tmp_path, COUNTER)]
     assert results == [("proved", None), ("refuted", 2), ("refuted", 1)]
@@ -91,6 +95,7 @@ def test_an_action_that_mentions_a_next_value_in_a_tautology_leaves_it_free():
     assert "take.used" in [parameter.name for parameter in take.parameters]
 
 
+@pytest.mark.slow
 def test_an_axiom_about_the_state_restricts_every_step(tmp_path):
     text = COUNTER + "(define-fun .a () Bool (! (< x 3) :axiom true))"
     assert [result[1] for result in verdicts(tmp_path, text)] == ["proved", "proved", "refuted"]

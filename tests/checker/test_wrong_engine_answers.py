@@ -108,6 +108,7 @@ def test_a_proof_by_an_invariant_that_no_start_satisfies_is_refused():
     assert "initiation" in found_out(checker.decide(SPLIT(checker.model), 2))
 
 
+@pytest.mark.slow
 def test_a_proof_with_the_lemmas_of_the_real_rules_is_refused_for_broken_ones():
     right = asked(SOUND)
     claim = SPLIT(right.model)
@@ -171,6 +172,7 @@ def test_a_run_of_the_broken_rules_is_refused_under_the_real_ones(golden):
     golden(reason)
 
 
+@pytest.mark.slow
 def test_a_run_that_ends_well_is_refused(golden):
     trace = honest_trace(HALF, SPLIT)
     checker = asked(HALF, prove=gives_up, search=finds(Trace(trace.initial)))
@@ -178,6 +180,7 @@ def test_a_run_that_ends_well_is_refused(golden):
     golden(reason)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ask", ["decide", "refute"])
 def test_a_choice_that_is_not_possible_is_refused_whatever_was_expected(ask):
     """The choice cuts off nobody."""
@@ -204,6 +207,7 @@ def test_a_cover_reached_by_a_forged_run_is_not_reached():
     found_out(checker.reach(two_sides_are_up(checker.model), (), 2))
 
 
+@pytest.mark.slow
 def test_a_cover_is_reached_along_the_path_that_is_offered_and_searched_for_otherwise():
     checker = asked(membership(cluster(3), run()), search=lambda *_: HoldsTo(2, LIAR))
     cover = two_sides_are_up(checker.model)
@@ -212,6 +216,7 @@ def test_a_cover_is_reached_along_the_path_that_is_offered_and_searched_for_othe
         assert checker.reach(cover, path, 2) == HoldsTo(2, LIAR)
 
 
+@pytest.mark.slow
 def test_a_claim_is_refuted_along_the_path_that_is_offered_and_searched_for_otherwise():
     checker = asked(HALF, prove=gives_up, search=lambda *_: HoldsTo(2, LIAR))
     assert isinstance(checker.refute(SPLIT(checker.model), 2, ("partition",)), Refuted)
@@ -219,6 +224,7 @@ def test_a_claim_is_refuted_along_the_path_that_is_offered_and_searched_for_othe
         assert checker.refute(SPLIT(checker.model), 2, path) == HoldsTo(2, LIAR)
 
 
+@pytest.mark.slow
 def test_a_cover_that_cannot_be_reached_is_not_reached():
     checker = asked(SOUND)
     never = Sometimes("never", z3.BoolVal(False))
@@ -277,6 +283,7 @@ def test_time_that_ran_out_in_one_query_does_not_spoil_the_next():
     assert a_minority_is_up(checker.model)
 
 
+@pytest.mark.slow
 def test_a_loop_that_ignores_what_is_possible_is_refused(golden):
     """Three nodes that could form the cluster are said to do nothing for ever."""
     checker = asked(membership(cluster(3), run()))
@@ -291,6 +298,7 @@ def test_a_loop_that_ignores_what_is_possible_is_refused(golden):
     golden(found_out(checker.decide(unproved, 4)))
 
 
+@pytest.mark.slow
 def test_a_run_that_ends_is_no_loop():
     checker = asked(membership(cluster(3), run(), Mutant.DOES_NOT_LISTEN))
     claim = recovers(checker.model)

@@ -241,6 +241,7 @@ def test_convert_keeps_the_fault(file, name, typed, normal):
     assert (accepted.claim, str(accepted.fault)) == (name, normal)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_windows", [True, False])
 @pytest.mark.parametrize(
     ("text", "message"),

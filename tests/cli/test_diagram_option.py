@@ -54,6 +54,7 @@ def test_a_diagram_is_written_replaced_and_removed(name, start):
     assert not Path(name).exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", ["crash A", "crash B", "isolate A"])
 def test_the_worst_outcome_is_drawn(step):
     answer = what_if("pair.toml", step, diagram="a.dot")
@@ -69,6 +70,7 @@ def test_an_offline_pool_makes_an_outcome_worse():
     assert "a volume is offline" in Path("a.dot").read_text("utf-8")
 
 
+@pytest.mark.slow
 def test_a_long_trace_keeps_a_panel_for_a_fault_that_lasts():
     text = 'nodes = ["A", "B", "C"]\nwitness.name = "W"\nquorum.mode = "node-and-cloud-majority"'
     Path("three.toml").write_text(text, "utf-8")

@@ -26,6 +26,7 @@ def crash(path):
     return api.what_if(path, f"crash {loaded.config.names[0]}")
 
 
+@pytest.mark.slow
 def test_a_pass_without_doubts_has_no_condition(folder):
     run = quorate("check", folder)
     assert run.returncode == 0
@@ -53,6 +54,7 @@ def test_a_requirement_about_a_missing_witness_is_not_dropped_in_silence(folder)
     assert "has no QDevice" in loaded.family.why_unknown(loaded.config, claim)
 
 
+@pytest.mark.slow
 def test_the_user_chooses_among_several_settings_files(folder):
     (folder / "a.with.toml").write_text("[survives]\ncrash = 2\n")
     (folder / "b.with.toml").write_text("[survives]\ncrash = 1\n")

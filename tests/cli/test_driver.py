@@ -14,6 +14,8 @@ from quorate.workers.programs import command_words
 from tests.cli.running import in_a_process, posix_only, quorate, refused
 from tests.spec_examples import FOLDER
 
+pytestmark = pytest.mark.slow
+
 SPEC = """\
 from typing import Annotated
 import quorate as q

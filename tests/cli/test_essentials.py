@@ -15,7 +15,7 @@ from tests.cli.small_inputs import RESULTS, run
 pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 OTHER_INPUTS = {
-    "advise": "pair",
+    **dict.fromkeys(("advise", "audit", "review"), "pair"),
     "convert": "export.json",
     **dict.fromkeys(("export", "graph", "replay", "simulate", "verify"), "lamp.py"),
 }

@@ -86,6 +86,7 @@ def failures_of(report):
     return [(f.text, str(f.place)) for f in report.report.findings if f.mark.value == "fail"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("edit", "code"), [("", 0), ("# A comment.\n", 0), ("spec: {}\n", 2)])
 def test_an_unreadable_file_fails_only_if_the_change_touches_it(edit, code):
     report = compared({"wiki/db.yaml": OPERATOR}, {"wiki/db.yaml": OPERATOR + edit})
@@ -100,6 +101,7 @@ def test_a_pipe_is_never_opened():
     assert len(read_inputs(["repo"]).loaded) == 1
 
 
+@pytest.mark.slow
 @posix_only
 def test_an_old_broken_link_does_not_fail():
     compared({}, {})
@@ -109,12 +111,13 @@ def test_an_old_broken_link_does_not_fail():
     assert api.compare("base", "head").exit_code == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "code"),
     [
         ("nginx:1.26", "nginx:1.27", 0),
         ("  site:", "  queue:\n    image: rabbitmq\n  site:", 0),
-        pytest.param("--no-such-flag=1", "--no-such-flag=2", 3, marks=pytest.mark.slow),
+        ("--no-such-flag=1", "--no-such-flag=2", 3),
     ],
 )
 def test_another_service_is_not_part_of_an_unknown_cluster(old, new, code):
@@ -145,6 +148,7 @@ def test_a_replaced_cluster_is_compared_with_its_predecessor():
     assert [text for text in warnings_of(report) if "no longer has a second corosync link" in text]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text", "is_listed"),
     [
@@ -261,12 +265,14 @@ def test_a_compose_file_is_found_above_more_manifests_than_a_reader_takes():
     assert [Path(one.source).name for one in read_inputs(["repo"]).all_loaded()] == ["compose.yml"]
 
 
+@pytest.mark.slow
 def test_a_database_is_found_at_the_end_of_a_long_manifest():
     filler = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n" + f"#{' ' * 999}\n" * 1100
     written(Path("repo"), {"all.yaml": f"{filler}---\n{etcd_manifest()}"})
     assert [one.family for one in Scan(Path("repo")).clusters] == ["etcd"]
 
 
+@pytest.mark.slow
 def test_an_application_does_not_put_the_only_cluster_in_doubt():
     add("etcd-three-zones", Path("repo/etcd"))
     written(Path("repo"), {"app/config.yml": "port: 80\n", "TODO.txt": "Buy milk.\n"})
@@ -309,6 +315,7 @@ def with_start_script(mount):
     return UNKNOWN_ETCD.replace("    image", f"    {mount}\n    image", 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "files",
     [
@@ -361,6 +368,7 @@ def test_a_service_that_removes_a_member_over_http_is_a_doubt():
     assert "skipped-service" in [note.id for note in api.load(file).notes]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["kustomization.yaml", "prod/kustomization.yaml"])
 def test_a_kustomization_that_changes_a_cluster_is_listed_as_not_checked(name):
     plain = "resources: [kv.yaml]\n"
@@ -373,6 +381,7 @@ def test_a_kustomization_that_changes_a_cluster_is_listed_as_not_checked(name):
     assert (len(warnings_of(report)), read_inputs(["base"]).gaps) == (1, [])
 
 
+@pytest.mark.slow
 def test_a_manifest_is_read_with_its_budget_although_the_folder_has_another_cluster():
     budget = (
         "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: budget}\n"
@@ -398,6 +407,7 @@ def test_a_status_with_an_odd_suffix_is_not_dropped():
     assert "not-read" in [note.id for note in loaded.notes]
 
 
+@pytest.mark.slow
 def test_an_archive_does_not_hide_a_tracked_cluster_behind_gitignore():
     compared({".gitignore": "lab/\n"}, {})
     for command in ("init --quiet", "add --force lab"):

@@ -106,6 +106,7 @@ def test_every_note_is_explained_and_hides_no_property():
             assert not properties.entries(name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("package", PAGES)
 def test_every_cited_rule_is_explained_for_its_family(package):
     code = " ".join(p.read_text(encoding="utf-8") for p in (FAMILIES / package).rglob("*.py"))

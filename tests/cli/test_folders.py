@@ -63,6 +63,7 @@ def test_a_command_reads_the_cluster_that_check_reads(tmp_path, command, shape):
     assert (loaded.source, loaded.supplement) == (checked.source, checked.supplement)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shape", SHAPES)
 def test_recheck_compares_with_the_claims_that_check_decides(tmp_path, shape):
     written(tmp_path, SHAPES[shape][0])

@@ -57,6 +57,7 @@ ONE_OF_EACH_FAMILY = (
 SPECS = tuple(file.stem.replace("_", "-") for file in sorted(FOLDER.glob("*.py")))
 
 
+@pytest.mark.slow
 def test_without_a_name_the_designs_are_listed_and_nothing_is_written(tmp_path):
     run = quorate("init", cwd=tmp_path)
     listed = [
@@ -93,6 +94,7 @@ def test_a_spec_is_not_written_under_a_name_that_check_would_take_for_a_cluster(
     assert not list(tmp_path.iterdir())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["file-server", "patroni-same-site", "repository"])
 def test_a_toml_file_names_a_schema_that_accepts_it(tmp_path, name):
     quorate("init", name, cwd=tmp_path)

@@ -50,6 +50,7 @@ def test_text_in_any_pieces_reaches_the_stream_without_commands(pieces):
     assert stream.getvalue() == inert("".join(pieces))
 
 
+@pytest.mark.slow
 @given(PIECES.map("".join))
 def test_json_keeps_its_value(name):
     data = {name: [name]}

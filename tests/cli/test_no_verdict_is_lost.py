@@ -81,6 +81,7 @@ def test_a_run_that_cannot_be_explained_can_be_replayed(
     assert '\nReplay: quorate show "quorate1:' in out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("which", [0, 1])
 def test_data_says_what_is_missing_in_it(
     run: Run, monkeypatch: pytest.MonkeyPatch, unexpected: Path, which: int
@@ -135,6 +136,7 @@ def test_a_run_that_cannot_be_drawn_is_reported_and_its_old_picture_goes(
     assert not picture.exists()
 
 
+@pytest.mark.slow
 def test_a_renderer_that_dies_costs_the_pictures_only(
     run: Run, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -177,6 +179,7 @@ def test_a_folder_that_is_full_in_the_end_costs_no_verdict(
     assert ("REFUTED in 2 steps" in said) == (form != "--quiet" or which == 1)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("full")
 def test_every_cluster_is_decided_although_nothing_can_be_written(run: Run, tmp_path: Path) -> None:
     other = CLUSTERS / "three-nodes.toml"

@@ -93,6 +93,7 @@ def test_no_progress_is_written_without_a_terminal(capsys, monkeypatch, shown):
     assert capsys.readouterr().err == ""
 
 
+@pytest.mark.slow
 def test_it_names_the_engines_that_run_in_a_worker(tmp_path, monkeypatch):
     monkeypatch.setattr(selection, "PATIENCE", 0.0)
     (tmp_path / "spec.py").write_text(HEAD + COUNTER, encoding="utf-8")

@@ -119,6 +119,7 @@ def test_a_part_of_the_repository_is_read_by_its_entries():
     assert len(read_inputs(["old/corosync.conf", "old/needs.toml"]).loaded) == 1
 
 
+@pytest.mark.slow
 def test_the_hook_reads_the_clusters_of_the_changed_files():
     def names(*paths):
         return [loaded.listed_as for loaded in read_changed([*map(Path, paths)]).all_loaded()]
@@ -135,6 +136,7 @@ def test_scripts_run_in_the_listed_order():
     assert [resource.name for resource in loaded.config.resources] == ["pdu", "vip"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [None, "totem {\n"])
 def test_a_listed_cluster_that_cannot_be_read_fails_even_if_it_is_unchanged(text):
     for folder in ("lab", "../base/lab"):
@@ -168,6 +170,7 @@ def test_an_unchanged_cluster_is_not_solved(monkeypatch):
     assert report.report.verdict == "PASS: 2 same (1 baseline among them)"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "warning"),
     [
@@ -199,6 +202,7 @@ def test_adoption_removes_no_cluster_that_it_leaves_unchecked():
     assert api.compare("../base", ".").report.verdict == "PASS: 1 same, 2 warnings"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [None, "[[clusters]\n"])
 def test_a_change_may_add_or_repair_the_file(text):
     Path("../base/quorate.toml").unlink()
@@ -267,6 +271,7 @@ BEYOND_THE_SCHEMA = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("text", "line", "words"), MISTAKES + BEYOND_THE_SCHEMA, ids=range(15))
 def test_a_mistake_gets_one_sentence_with_its_line(text, line, words):
     change({"quorate.toml": text})
@@ -304,6 +309,7 @@ def test_the_last_cluster_can_be_retired():
     assert api.compare("../base", ".").report.verdict == "PASS: 2 removed, 2 warnings"
 
 
+@pytest.mark.slow
 def test_a_search_from_above_does_not_pass_over_the_file(monkeypatch):
     monkeypatch.chdir("..")
     assert {place.source for place in read_inputs(["."]).unreadable} >= {"head/quorate.toml"}
@@ -321,6 +327,7 @@ def test_two_subfolders_are_compared_by_the_files_above_them():
     assert api.compare("../base/ha/specs", "ha/specs").exit_code == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", ["replicaCount: 1\n", None])
 def test_any_edit_of_an_unchecked_folder_gets_a_warning(text):
     written(Path("../base"), {"wiki/values.yaml": "replicaCount: 3\n"})
@@ -335,6 +342,7 @@ def test_a_name_in_a_compose_file_hides_no_folder():
     assert "lab/corosync.conf" in unlisted()
 
 
+@pytest.mark.slow
 def test_a_status_that_the_listed_folder_reads_is_not_called_unchecked():
     change({"lab/status.txt": "Votequorum information\nQuorate: No\n"})
     change({"quorate.toml": entry("lab", "lab") + BASELINE + UNCHECKED})
@@ -363,6 +371,7 @@ def test_a_baseline_spec_cannot_lose_a_property_silently(files, code, warning):
     assert not warning or [text for text in warnings_of(report) if warning in text]
 
 
+@pytest.mark.slow
 def test_annotations_have_paths_from_the_top_of_the_checkout():
     change({"new/corosync.conf": corosync_conf("new")})
     environment = {"GITHUB_ACTIONS": "true", "GITHUB_WORKSPACE": str(Path.cwd().parent)}

@@ -68,6 +68,7 @@ def test_a_run_of_windows_or_of_a_spec_is_refused():
         assert "only corosync quorum, Pacemaker fencing" in refusal(line)
 
 
+@pytest.mark.slow
 def test_a_damaged_line_is_refused(crash):
     assert "bug" not in refusal(crash[:-20])
 

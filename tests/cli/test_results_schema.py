@@ -8,7 +8,7 @@ import pytest
 
 from tests.cli.running import CLUSTERS, quorate
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 CORPUS = CLUSTERS.parents[1] / "tests" / "testdata" / "windows"
 
@@ -31,7 +31,6 @@ def checked():
     return [cluster for run in runs for cluster in json.loads(run.stdout)]
 
 
-@pytest.mark.slow
 def test_what_check_prints_is_valid(validator, checked):
     validator.validate(checked)
     verdicts = {one["verdict"] for cluster in checked for one in cluster["findings"]}

@@ -31,6 +31,7 @@ def test_a_line_is_replayed_and_explained(line):
     assert "every step is valid, and the trace violates the property" in run.stdout
 
 
+@pytest.mark.slow
 def test_a_line_is_drawn_and_printed_as_data(line):
     assert quorate("show", line, "--svg").stdout.startswith("<?xml")
     assert quorate("show", line, "--dot").stdout.startswith(("graph", "digraph", "strict"))
@@ -85,6 +86,7 @@ def test_a_line_is_read_from_a_report_that_powershell_wrote(line, tmp_path):
     assert quorate("show", file).stdout == quorate("show", line).stdout
 
 
+@pytest.mark.slow
 def test_a_line_is_read_from_a_mail_that_was_wrapped_and_quoted(line, tmp_path):
     file = tmp_path / "mail.eml"
     text = f'Replay: quorate show "{line}"\n\nAll of this assumes that ...\n'

@@ -14,6 +14,8 @@ import pytest
 
 from tests.cli.running import posix_only, quorate, refused
 
+pytestmark = pytest.mark.slow
+
 SPEC = """
 import enum
 import os

@@ -70,6 +70,7 @@ def step(action, state=None, **arguments):
     return {"action": action, "arguments": arguments, "state": state or {}}
 
 
+@pytest.mark.slow
 def test_the_same_seed_gives_the_same_runs():
     first, again, other = (
         quorate("simulate", TWO_PHASE, "--runs", 3, "--seed", n) for n in (1, 1, 2)
@@ -111,6 +112,7 @@ def test_two_phase_commit_has_288_states(golden):
     golden(quorate("graph", TWO_PHASE).stdout)
 
 
+@pytest.mark.slow
 def test_a_graph_marks_unsafe_states_and_is_refused_if_large(tmp_path):
     path = tmp_path / "graph.dot"
     assert "at most 300 states are drawn" in refused(
@@ -167,6 +169,7 @@ def test_a_silent_member_counts_if_the_size_is_given(log):
     assert q.replay(TWO_PHASE, path, sizes={"RM": 2}).verdict == "not allowed"
 
 
+@pytest.mark.slow
 def test_a_property_fails_only_if_it_does_in_every_reading(log):
     def verdict(yes):
         lines = [step("vote", r="a", yes=True), step("vote", r="b", **yes), step("collect", r="a")]
@@ -206,6 +209,7 @@ def test_a_free_start_is_searched_for_and_an_error_is_no_step(log):
     assert "outside its type" in q.replay(Counter, log(*[step("add")] * 3)).reasons[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "expected"),
     [

@@ -72,6 +72,7 @@ def of_groups() -> set[str]:
     return {title for title in ALL if title.endswith((" of SQL", " of web"))}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lack", "asked"),
     [
@@ -99,6 +100,7 @@ def test_a_setting_touches_the_claims_of_its_kind(lack, asked):
     assert asked < ALL
 
 
+@pytest.mark.slow
 def test_the_answer_is_unknown_with_the_setting_and_is_no_pass(tmp_path):
     path = tmp_path / "cluster.toml"
     lack = lacks(Touches.MEMBERSHIP)
@@ -123,6 +125,7 @@ def test_the_answer_is_unknown_with_the_setting_and_is_no_pass(tmp_path):
     ]
 
 
+@pytest.mark.slow
 def test_what_one_setting_leaves_open_is_one_line(tmp_path):
     path = tmp_path / "cluster.toml"
     lack = lacks(Touches.GROUPS, about=("SQL",))
@@ -193,6 +196,7 @@ def test_what_is_stated_of_votes_says_that_it_is_not(tmp_path, golden):
     golden(first)
 
 
+@pytest.mark.slow
 def test_what_is_not_known_of_a_group_is_not_known_of_those_that_start_after_it():
     """Whether the directory starts on its own decides whether the groups that wait for it do."""
     names = ("directory", "sql", "web", "other")

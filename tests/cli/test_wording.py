@@ -10,7 +10,7 @@ import pytest
 from quorate.cli import COMMANDS
 from tests.cli.running import quorate
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 PROOFS = Path(__file__).parents[2] / "proofs"
 CLUSTERS = {
@@ -31,7 +31,6 @@ def printed(*arguments, exit_code=0):
     return run.stdout.replace("\\", "/")
 
 
-@pytest.mark.slow
 @each_family
 @pytest.mark.sampled
 def test_check(family, golden):
@@ -45,7 +44,6 @@ def test_what_if(family, golden):
     golden(printed("what-if", path, f"crash {node}"))
 
 
-@pytest.mark.slow
 @each_family
 @pytest.mark.sampled
 def test_advise(family, golden):

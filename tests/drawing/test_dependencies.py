@@ -2,6 +2,7 @@
 
 from itertools import combinations, pairwise
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -32,6 +33,7 @@ def overlap(a: Box | Words, b: Box | Words) -> bool:
     return across and a.y + 0.1 < b.y + b.height and b.y + 0.1 < a.y + a.height
 
 
+@pytest.mark.slow
 @given(ARROWS)
 @settings(max_examples=60, deadline=None)
 def test_nothing_crosses_a_card_or_a_label(arrows: list[Arrow]) -> None:

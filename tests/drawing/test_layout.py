@@ -16,6 +16,7 @@ MODULES = sorted(pathlib.Path(drawing.__file__).parent.glob("[!_]*.py"))
 SOURCE = 'digraph "a title" { a [label="x"] }'
 
 
+@pytest.mark.slow
 def test_pictures_name_no_version_and_no_machine() -> None:
     picture = svg(SOURCE, embedded=True)
     assert "<!--" not in picture
@@ -71,6 +72,7 @@ def test_it_is_given_up_in_time(tmp_path: pathlib.Path, monkeypatch: pytest.Monk
         svg(SOURCE)
 
 
+@pytest.mark.slow
 def test_drawing_is_cheap_to_import() -> None:
     """Slow packages are imported by the one function that needs them."""
     modules = ", ".join(f"{drawing.__name__}.{path.stem}" for path in MODULES)

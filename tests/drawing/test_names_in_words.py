@@ -64,6 +64,7 @@ def test_names_that_look_alike_are_numbered() -> None:
     assert written[3].endswith("x (#4)")
 
 
+@pytest.mark.slow
 @given(st.lists(st.text(min_size=1), min_size=1, max_size=6, unique=True))
 def test_different_names_stay_different(names: list[str]) -> None:
     forms = distinct_forms(names, lambda text: len(text) <= LONGEST)

@@ -29,6 +29,7 @@ def sheet(width, height, content=""):
     return png.png(f'<svg xmlns="http://www.w3.org/2000/svg" {size}>{content}</svg>')
 
 
+@pytest.mark.slow
 def test_text_is_drawn():
     pictures = [*map(drawn, ("East", "West", "Köln", "Київ", "Ρόδο", "←“\xa0”"))]
     assert len({*pictures, drawn("East", bold=True)}) == 7

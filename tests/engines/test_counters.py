@@ -38,6 +38,7 @@ def values(verdict):
     return [state["x"] for state in verdict.trace.states]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("new", "claim", "run"),
     [

@@ -2,12 +2,15 @@
 
 from itertools import product
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.engines.graph import diagram
 from quorate.system import Bits, Boolean, Variable
 from quorate.system.evaluate import evaluator
+
+pytestmark = pytest.mark.slow
 
 VARIABLES = (
     Variable("up", Bits(("A", "B"))),

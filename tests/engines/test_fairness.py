@@ -55,6 +55,7 @@ def decided(system, claim):
     return Checker(system, lambda: 60.0).decide(claim, 4)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fairness", "loop"),
     [

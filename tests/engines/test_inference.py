@@ -50,6 +50,7 @@ def test_an_election_by_majority_is_proved_for_any_size_with_at_most_two_lemmas(
     assert check_for_any_size(system, claim, lemmas)
 
 
+@pytest.mark.slow
 def test_two_searches_find_the_same_lemmas():
     assert first_proposal(*without_lemmas()) == first_proposal(*without_lemmas())
 

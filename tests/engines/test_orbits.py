@@ -64,6 +64,7 @@ def bounded_gossip(arrives):
     return PythonModel(SpecInstance(module_of(source)["Gossip"]))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shortcut", ["renaming", "blocks", "forgetful blocks", "wider blocks"])
 @pytest.mark.parametrize("arrives", ["q.choose([False, True])", "1 // (n != target)"])
 def test_the_graph_gets_the_steps_of_each_state(shortcut, arrives, monkeypatch):

@@ -122,6 +122,7 @@ def searched(spec, **options):
     return search
 
 
+@pytest.mark.slow
 @examples(40)
 @given(st.integers(0, 2**32))
 def test_it_finds_the_states_that_plain_calls_find(seed):
@@ -141,6 +142,7 @@ def test_equal_values_of_different_types_are_different_states():
     assert len(searched(spec).states) == PlainSearch(spec).states == 4
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "body",
     [
@@ -224,6 +226,7 @@ def test_what_a_state_cannot_represent_is_never_proved(body, reason, monkeypatch
     assert reason in answer.reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("guard", "expected"),
     [
@@ -238,6 +241,7 @@ def test_an_int_parameter_needs_a_bound(guard, expected):
     assert type(verdict(spec, "no-errors")) is expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "invariant"),
     [
@@ -302,6 +306,7 @@ def test_a_generator_is_no_action():
         claims_of(instance(action("yield\nself.x = 1")))
 
 
+@pytest.mark.slow
 @examples(8)
 @given(st.integers(0, 2**32))
 def test_liveness_agrees_with_the_symbolic_engines(seed):

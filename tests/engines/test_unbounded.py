@@ -127,6 +127,7 @@ def test_claims_about_steps_and_covers_are_proved_too():
     assert isinstance(checker.reach(Sometimes("two", z3.Not(claim.formula)), (), 2), Proved)
 
 
+@pytest.mark.slow
 def test_symmetry_saves_effort():
     system, claim = lock_server(8)
     bits = [(name, n) for name in ("grant", "held", "release") for n in range(8)]
@@ -188,6 +189,7 @@ def test_spacer_proves_a_claim_that_is_k_inductive_for_no_k():
     certified(checker.stored, claim, verdict)
 
 
+@pytest.mark.slow
 def test_guessed_lemmas_are_used_if_they_hold_and_dropped_otherwise():
     system, claim = of_integers({"x": x + y, "y": y + 1}), Always("natural", x >= 0)
     guesses = (Lemma("right", y >= 0), Lemma("wrong", y <= 5))
@@ -217,6 +219,7 @@ def crashes(nodes, budget):
     return system, Always("majority", 2 * size > nodes)
 
 
+@pytest.mark.slow
 def test_ic3_over_counts_proves_a_majority_in_few_clauses_and_its_certificate_rechecks():
     system, claim = crashes(11, 5)
     checker, verdict = Checker(system, minute), ic3.over_counts(system, claim, 0, minute)

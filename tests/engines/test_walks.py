@@ -42,6 +42,7 @@ def walked(spec, *names, seconds=60.0):
     return checker
 
 
+@pytest.mark.slow
 @examples(15)
 @given(st.integers(0, 2**32))
 def test_every_walk_is_a_run_of_plain_calls_and_fails_where_they_do(seed):
@@ -62,6 +63,7 @@ def test_every_walk_is_a_run_of_plain_calls_and_fails_where_they_do(seed):
         assert is_low[-1] != (explained.violation is not None and explained.violation.name == "low")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("debugging", ["", "\nprint(end='')"], ids=["cached", "plain"])
 def test_a_simulation_counts_actions_and_sometimes(debugging):
     result = simulated(
@@ -79,12 +81,14 @@ def test_a_simulation_counts_actions_and_sometimes(debugging):
     assert ("could not cache steps: climb calls print" in text) == bool(debugging)
 
 
+@pytest.mark.slow
 def test_a_failing_run_is_shrunk():
     result = simulated(NOISE, CLIMB, LOW, runs=50, steps=100)
     assert [step.action for step in result.last.run.steps] == ["climb"] * 25
     assert "shrunk to 25 steps" in summary(result)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "method",
     [
@@ -102,6 +106,7 @@ def test_an_error_is_found_and_replayed(method):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", [1, 5], ids=["plain", "cached"])
 @pytest.mark.parametrize(("goal", "violated"), [(None, None), (3, None), (5, "no-deadlock")])
 def test_a_deadlock_fails_a_simulation_outside_the_declared_ends(runs, goal, violated):
@@ -112,6 +117,7 @@ def test_a_deadlock_fails_a_simulation_outside_the_declared_ends(runs, goal, vio
     assert ("No action other than a fault is possible" in summary(result)) == bool(violated)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", [1, 5], ids=["plain", "cached"])
 def test_a_deadlock_is_found_in_the_last_state_of_a_run(runs):
     climb = action("q.require(self.x < 3)\nself.x += 1", "climb", "")
@@ -199,6 +205,7 @@ def test_a_huge_choice_is_sampled():
     assert "step has too many choices in each state" in summary(result)
 
 
+@pytest.mark.slow
 def test_the_cache_starts_afresh_and_only_the_last_run_is_kept(monkeypatch):
     monkeypatch.setattr(walks, "MOST_CALLS", 50)
     restarts, restart = [], walks.Walks._restart
@@ -232,6 +239,7 @@ def test_walks_find_a_deep_deadlock():
     assert len(walked(spec, "no-deadlock").verdict("no-deadlock").trace) == 20
 
 
+@pytest.mark.slow
 def test_walks_prove_nothing():
     spec = instance(NOISE, action("return self.x < 25", "low", "", "q.always"))
     verdict = walked(spec, "low", seconds=0.1).verdict("low")

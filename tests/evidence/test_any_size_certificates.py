@@ -82,6 +82,7 @@ def test_a_false_claim_is_unknown_and_names_the_obligation(folder):
     assert "no inductive invariant was found for any size" in result.reason
 
 
+@pytest.mark.slow
 def test_without_a_lemma_or_a_goal_the_certificate_is_rejected(stored):
     certificates, manifest = stored
     assert not certificates.objections(manifest)

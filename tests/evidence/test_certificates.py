@@ -328,6 +328,7 @@ def test_a_lemma_that_is_written_out_is_rejected_where_it_is_broken(said, fails)
     assert {COUNTING, RESETTING, FIRST} < {obligation.name for obligation in asked}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("solver", solvers())
 @pytest.mark.parametrize(("said", "fails"), SEEN_THROUGH.values(), ids=SEEN_THROUGH)
 def test_its_certificate_is_not_confirmed_where_it_is_broken(said, fails, solver, tmp_path):
@@ -568,6 +569,7 @@ def test_a_certificate_is_smt_lib_with_its_reason():
         assert str(solver.check()) == obligation.expected
 
 
+@pytest.mark.slow
 def test_names_of_nodes_do_not_break_the_files():
     """Quotes, bars, spaces and letters of other scripts are legal in names of nodes."""
     names = ('a "b"', "c|d", "\\e", "Ä", "(f)", "; g")

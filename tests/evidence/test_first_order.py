@@ -44,6 +44,7 @@ def test_half_of_the_votes_is_enough_with_exactly_three_nodes():
         check(*election(or_half=True), fixed={"Node": 4})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kept", [0, 1])
 def test_a_missing_lemma_is_rejected(kept):
     system, claim = election()

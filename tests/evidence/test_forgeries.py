@@ -165,6 +165,7 @@ def test_an_obligation_that_was_edited_is_rejected(
     assert wrong(forged) == []
 
 
+@pytest.mark.slow
 def test_an_obligation_that_is_not_there_is_rejected(forged: Path) -> None:
     for path in obligations(forged):
         before = path.read_bytes()
@@ -175,6 +176,7 @@ def test_an_obligation_that_is_not_there_is_rejected(forged: Path) -> None:
         path.write_bytes(before)
 
 
+@pytest.mark.slow
 def test_an_obligation_that_is_removed_from_the_list_is_rejected(forged: Path) -> None:
     """With its file and without it, and also if 16 of 17 are missing."""
     (manifest,) = forged.rglob("claim.json")
@@ -197,6 +199,7 @@ def test_an_obligation_that_is_removed_from_the_list_is_rejected(forged: Path) -
     assert len(wrong(forged)) == len(listed) - 1
 
 
+@pytest.mark.slow
 def test_an_obligation_that_is_listed_for_another_is_rejected(forged: Path) -> None:
     """Tries every obligation in the place of every other one."""
     (manifest,) = forged.rglob("claim.json")
@@ -212,6 +215,7 @@ def test_an_obligation_that_is_listed_for_another_is_rejected(forged: Path) -> N
         assert wrong(forged), one["name"]
 
 
+@pytest.mark.slow
 def test_files_that_change_their_names_are_rejected(forged: Path) -> None:
     for path in (*obligations(forged), system_file(forged)):
         moved = path.with_name(f"x-{path.name}")
@@ -220,6 +224,7 @@ def test_files_that_change_their_names_are_rejected(forged: Path) -> None:
         moved.rename(path)
 
 
+@pytest.mark.slow
 def test_files_that_change_places_are_rejected(forged: Path) -> None:
     one, *others = obligations(forged)
     for other in others:
@@ -447,6 +452,7 @@ OTHER_SYSTEMS: dict[str, Callable[[dict[str, Any]], object]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", OTHER_SYSTEMS.values(), ids=OTHER_SYSTEMS)
 def test_another_system_is_rejected(
     forged: Path, change: Callable[[dict[str, Any]], object]

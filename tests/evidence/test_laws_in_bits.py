@@ -21,6 +21,8 @@ from quorate.system.first_order.grounding import ground
 from tests.evidence.elections import election
 from tests.evidence.forging import SUBJECT
 
+pytestmark = pytest.mark.slow
+
 
 def grounded(size, **options):
     system, claim = election(**options)
@@ -81,7 +83,6 @@ def without_instances(size, version):
     return replace(model.system, actions=actions), claim.make_property(model)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("version", [WindowsVersion.WINDOWS_2008, WindowsVersion.WINDOWS_2022])
 def test_no_split_brain_of_16_nodes_needs_none_of_the_instances_of_the_model(version):
     system, claim = without_instances(16, version)

@@ -177,6 +177,7 @@ LIES: list[tuple[str, Progress, str]] = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("claim", "fails"), [c[1:] for c in LIES], ids=[c[0] for c in LIES])
 def test_a_wrong_ranking_is_rejected(claim, fails):
     with pytest.raises(EvidenceError, match=fails):

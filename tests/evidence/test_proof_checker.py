@@ -75,6 +75,7 @@ POSSIBLE = {
 parts have would deny some of them."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("formulas", POSSIBLE.values(), ids=POSSIBLE)
 def test_a_satisfiable_obligation_is_not_discharged(formulas):
     assert not accepts(*formulas)
@@ -152,6 +153,7 @@ def pigeons(number: int) -> Obligation:
     return Obligation(Role.IMPLICATION, "each has a hole", formulas)
 
 
+@pytest.mark.slow
 def test_what_is_not_settled_soon_is_seen_in_bits_all_the_same(monkeypatch):
     monkeypatch.setattr(proof_checker, "_EASY", 0)
     assert contradicts(ProofChecker(()), pigeons(8))
@@ -165,6 +167,7 @@ def test_what_is_not_settled_soon_is_seen_in_bits_all_the_same(monkeypatch):
 THINGS = 2 * proof_checker._FEW * proof_checker._MOST_PARTS + 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "broken", [None, 0, proof_checker._FEW - 1, proof_checker._FEW, THINGS - 1]
 )
@@ -338,6 +341,7 @@ def test_the_steps_of_many_nodes_are_seen_with_small_sets(rule, monkeypatch):
             assert contradicts(asked, obligation)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("value", range(8))
 def test_the_cases_of_a_hard_step_leave_out_no_value_not_even_one_outside_the_sort(value):
     node = Variable("node", Single(("a", "b", "c")))

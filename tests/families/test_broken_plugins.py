@@ -17,6 +17,7 @@ def _broken(install):
     install("other = plugin:Other", plugin="raise SystemExit(0)")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("pattern", "family"),
     [

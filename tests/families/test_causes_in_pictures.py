@@ -8,7 +8,7 @@ import quorate
 from quorate.analysis.show import show
 from quorate.families.kit.runs import Counterexample, Look
 
-pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 RUNS = Path(__file__).parents[2] / "diagrams" / "runs.txt"
 TWO_NODE = "two_node: quorum is 1"
@@ -37,7 +37,6 @@ def _marks(told: Counterexample) -> tuple[list[str], dict[str, str]]:
     return wrong, {name: cell.cause for name, cell in last.items() if cell.cause}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "wrong", "causes"),
     [
@@ -82,7 +81,6 @@ def _refuted(claim: str, path: Path, supplement: Path | None = None) -> Countere
     return told
 
 
-@pytest.mark.slow
 def test_a_ban_is_marked_on_its_node(tmp_path: Path) -> None:
     (path := tmp_path / "lab.crm").write_text(
         "node 1: a\nnode 2: b\nproperty stonith-enabled=false no-quorum-policy=ignore\n"
@@ -93,7 +91,6 @@ def test_a_ban_is_marked_on_its_node(tmp_path: Path) -> None:
     assert _marks(told) == (["a"], {"a": "the constraint old-ban bans app from a"})
 
 
-@pytest.mark.slow
 def test_a_qdevice_in_the_lost_site_is_the_cause(tmp_path: Path, golden) -> None:
     (conf := tmp_path / "corosync.conf").write_text(
         "totem {\nversion: 2\ncluster_name: metro\n}\nnodelist {\n"

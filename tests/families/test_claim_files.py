@@ -8,6 +8,8 @@ import pytest
 
 from tests.cli.running import quorate, refused
 
+pytestmark = pytest.mark.slow
+
 LEASE = Path(__file__).parent / "lease.py"
 DOCS = Path(__file__).parents[2] / "docs"
 
@@ -66,7 +68,6 @@ def test_verdicts_about_several_subjects_name_their_subject(several_subjects):
     assert sorted(rows) == [("A", "PROVED"), ("B", "REFUTED"), ("C", "PROVED")]
 
 
-@pytest.mark.slow
 def test_proof_about_one_subject_does_not_hide_a_refutation_about_another(
     several_subjects, tmp_path
 ):

@@ -63,6 +63,7 @@ def results_with(**changes):
     return solve(Selection(Altered({GOOD: changes}), GOOD), LIMITS)
 
 
+@pytest.mark.slow
 def test_edit_that_proves_the_claim_is_a_repair_even_if_another_stays_unknown():
     assert repairs(Altered()) == 1
     assert repairs(Altered(unknown=(STALE, GOOD))) == 1

@@ -6,6 +6,8 @@ import quorate
 from quorate.cli import main
 from tests.families.note_cases import CEPH, DRBD, REDIS, TRIO
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("cluster", "name", "is_reported"),
@@ -23,7 +25,6 @@ def test_only_files_that_need_content_are_reported(tmp_path, cluster, name, is_r
     assert [note.id for note in notes].count("empty-file") == is_reported
 
 
-@pytest.mark.slow
 def test_a_cluster_that_is_found_beside_an_empty_file_does_not_pass(tmp_path, capsys):
     (conf,) = TRIO.files().values()
     (tmp_path / "corosync.conf").write_text(conf, encoding="utf-8")

@@ -43,6 +43,7 @@ def test_every_form_has_a_sample():
     assert {*map(form_of_command, commands)} - {None} == {*FORMS}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("family", FAMILIES)
 def test_healthy_outputs_pass_quietly(tmp_path, family):
     session = "".join(f"{PROMPT}{sample.command}\n{sample.text}" for sample in SAMPLES)
@@ -68,6 +69,7 @@ def test_any_other_output_is_named(tmp_path, sample):
         assert all("(saved.txt, line " in n.text and "hunter2" not in n.text for n in notes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("family", FAMILIES)
 @pytest.mark.parametrize(
     ("name", "text", "line"),
@@ -102,6 +104,7 @@ def test_drbd_affects_only_the_resources_that_depend_on_it(tmp_path):
     assert {about for _, about in unproved(loaded)} == {"data-clone", "mount"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "text", "user"),
     [
@@ -155,6 +158,7 @@ TRIMMED = re.sub(r" 0\n", " 0  (100% trimmed, completed at Mon Mar  2 10:00:01 2
 WAITING = MDSTAT.replace("[UU]\n", "[UU]\n\tresync=DELAYED\n", 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "command", "text", "difference"),
     [
@@ -208,6 +212,7 @@ def test_a_log_makes_proofs_conditional(tmp_path):
     assert [d.note.id for d in load(tmp_path, "corosync", saved=session).doubts] == ["log-not-read"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("others", [{}, {"z": STATUS}], ids=["alone", "beside a healthy one"])
 @pytest.mark.parametrize(
     ("good", "bad", "note_id"),

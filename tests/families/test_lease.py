@@ -39,6 +39,7 @@ def test_it_gets_verdicts(verified: Path) -> None:
     )
 
 
+@pytest.mark.slow
 def test_it_gets_a_story_that_can_be_replayed(verified: Path) -> None:
     said = (verified / "said.txt").read_text(encoding="utf-8")
     assert "1. grant: Anna\n2. expire: nobody\n3. grant: Bert\n" in said
@@ -56,6 +57,7 @@ def test_it_gets_pictures(verified: Path) -> None:
     assert "one-client-writes--lock-server--forgets-no-number.dot" in names
 
 
+@pytest.mark.slow
 def test_it_gets_a_certificate(verified: Path) -> None:
     manifest = json.loads(
         (verified / "proofs/lock-server/lease/one-client-writes.json").read_text(encoding="utf-8")

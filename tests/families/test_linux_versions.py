@@ -108,6 +108,7 @@ def on_proxmox(version, given, folder):
     return quorate.load(given.add("version.txt", text).save(folder / version))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("given", "has", "lacks"),
     [

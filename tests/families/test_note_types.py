@@ -40,6 +40,7 @@ def ids_below(folder):
             yield from (value.value for value in given if isinstance(value, ast.Constant))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("family", PACKAGES)
 def test_every_note_of_a_family_declares_its_effect(family):
     used = {id for package in PACKAGES[family] for id in ids_below(SOURCE / "families" / package)}

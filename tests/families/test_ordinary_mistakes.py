@@ -50,6 +50,7 @@ def assert_reported(folder, name, good, bad, expected):
     assert expected in notes(folder)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("good", "bad", "expected"),
     [
@@ -77,6 +78,7 @@ def test_only_a_mask_may_be_the_address_of_two_nodes(tmp_path, address, is_defec
     assert bool(quorate.load(tmp_path).defects) is is_defect
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("key", "bad", "expected"),
     [
@@ -92,6 +94,7 @@ def test_a_wrong_address_of_an_etcd_member(tmp_path, key, bad, expected):
     assert_reported(folder, "cp2/etcd.yml", f"{start}192.0.2.12", f"{start}{bad}", expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "file", "line", "good", "bad", "expected"),
     [
@@ -159,6 +162,7 @@ service vm:102 (pve2, started)
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "file", "line", "good", "bad", "expected"),
     [
@@ -185,6 +189,7 @@ def test_a_slip_names_its_cause(tmp_path, *, name, file, line, good, bad, expect
     assert_reported(folder, file, good, bad, expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_run", [False, True])
 @pytest.mark.parametrize(
     ("good", "bad"), [("name: cp2", "name: pc2"), ("name:", "initial-cluster-token: x\nname:")]
@@ -222,6 +227,7 @@ def test_a_setting_keeps_its_case_in_a_sentence(clause):
     assert as_sentence(clause) == f"{clause}."
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("newline", ["\n", "\r\n", "\r"])
 @pytest.mark.parametrize(

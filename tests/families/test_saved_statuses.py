@@ -53,6 +53,7 @@ def note_ids(folder, family, files):
     return ids
 
 
+@pytest.mark.slow
 @every_family
 @pytest.mark.parametrize("name", ["x.json", "x.2026-03-02", "b/x.txt", "saved/b/x"])
 def test_a_status_is_found_under_any_name(tmp_path, family, name):
@@ -64,6 +65,7 @@ def test_a_status_is_found_under_any_name(tmp_path, family, name):
         assert note_ids(tmp_path, family, {name: healthy}) == []
 
 
+@pytest.mark.slow
 @every_family
 @pytest.mark.parametrize(
     ("name", "text", "note_id"),
@@ -89,6 +91,7 @@ def test_a_file_that_resembles_a_status_is_not_passed_over(tmp_path, family, nam
     assert note_ids(tmp_path, family, {name: text}) == note_id.split()
 
 
+@pytest.mark.slow
 @every_family
 @pytest.mark.parametrize(
     "before",
@@ -124,6 +127,7 @@ def test_ceph_is_judged_in_json(tmp_path):
     assert note_ids(tmp_path, "corosync", files) == ["storage-not-ready"]
 
 
+@pytest.mark.slow
 @every_family
 def test_a_status_stays_with_its_cluster_in_a_repository(tmp_path, family):
     other = {"other/corosync.conf": CONF.replace("name: a", "name: c")}
@@ -140,6 +144,7 @@ def test_a_status_beside_a_cib_is_not_taken_by_the_corosync_cluster_above(tmp_pa
     assert [complaints(loaded) for loaded in clusters] == [[], []]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("remark", "note_id"),
     [
@@ -170,6 +175,7 @@ INTERFACES = """\
 BRIEF = "lo    UNKNOWN  127.0.0.1/8\neno1  UP  192.0.2.1/24\neno2  DOWN\n"
 
 
+@pytest.mark.slow
 @every_family
 @pytest.mark.parametrize(
     ("text", "good", "bad"),

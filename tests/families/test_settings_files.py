@@ -106,6 +106,7 @@ def test_a_setting_that_means_nothing_never_passes(load, family, settings, *, no
     assert {known for known, why in unproved(loaded).items() if reason in why} == expected
 
 
+@pytest.mark.slow
 @every_family
 @pytest.mark.parametrize(
     "settings",
@@ -122,6 +123,7 @@ def test_a_meaningful_setting_raises_no_doubt(load, family, settings):
     assert not unproved(loaded)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("family", sorted({*CLUSTERS} - {"windows"}))
 def test_a_witness_that_is_required_must_exist(load, family):
     assert [*unproved(load(family, "survives.witness = 1"))] == ["survives-witness(1)"]
@@ -188,6 +190,7 @@ def test_a_listed_property_fails_the_check_and_gets_a_fix(cluster, tmp_path):
     assert [repair.repaired for repair in advice.repairs] == [{"survives-crash(2)"}]
 
 
+@pytest.mark.slow
 def test_convert_keeps_a_required_property(load, tmp_path):
     loaded = load("windows", TWO_CRASHES)
     converted = tmp_path / "converted.toml"

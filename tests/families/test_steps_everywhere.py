@@ -54,6 +54,7 @@ def fates(answer, name):
     return [([*s.nodes], s.runs) for o in answer.outcomes for s in o.services if s.name == name]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", [THREE, CEPH, DRBD, SQL], ids=lambda path: path.stem)
 def test_a_family_answers_for_the_healthy_cluster(path):
     loaded = quorate.load(path)
@@ -67,6 +68,7 @@ def test_the_command_needs_a_step():
         quorate.what_if(THREE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", ["standby", "drain", "pause"])
 @pytest.mark.parametrize(
     ("path", "node", "service", "left"),
@@ -92,6 +94,7 @@ def test_a_node_in_standby_takes_nothing_over_until_it_resumes():
     assert fates(again, ROLE) == [(["SQL1"], True)]
 
 
+@pytest.mark.slow
 def test_a_reboot_shows_the_time_between_and_counts_as_one_step(golden):
     answer = quorate.what_if(THREE, "crash node3", "reboot node1")
     assert answer.steps == ["crash node3", "reboot node1"]
@@ -127,6 +130,7 @@ def test_a_link_that_a_third_site_bridges_is_a_partial_partition(file):
     assert running(cut_off) == [[["node2", "node3"]]]
 
 
+@pytest.mark.slow
 def test_a_lost_link_of_windows_leaves_either_side_unless_one_has_the_witness(file):
     east, west, step = ["HV1", "HV2"], ["HV3", "HV4"], "lose-link East - West"
     assert running(quorate.what_if(STRETCHED, step)) == [[east], [west]]
@@ -136,6 +140,7 @@ def test_a_lost_link_of_windows_leaves_either_side_unless_one_has_the_witness(fi
     assert running(quorate.what_if(share, step)) == [[west]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("on_fail", "expected", "fenced"),
     [
@@ -194,6 +199,7 @@ def test_the_answer_ends_with_the_next_failure(crm, golden):
     golden(quorate.what_if(crm("abc", PDU, APP), "standby a,b").next_failure)
 
 
+@pytest.mark.slow
 def test_the_next_failure_promises_nothing_for_a_doubtful_resource(crm, golden):
     unmanaged = "primitive db ocf:heartbeat:Dummy meta is-managed=false"
     golden(quorate.what_if(crm("abc", PDU, unmanaged), "standby a").next_failure)
@@ -202,6 +208,7 @@ def test_the_next_failure_promises_nothing_for_a_doubtful_resource(crm, golden):
     golden(quorate.what_if(path, "standby a,b").next_failure)
 
 
+@pytest.mark.slow
 def test_the_next_failure_says_which_services_it_is_about(crm):
     end = "stays up or recovers after the loss of any single further node"
     path = crm("abc", PDU, APP)
@@ -209,6 +216,7 @@ def test_the_next_failure_says_which_services_it_is_about(crm):
     assert quorate.what_if(CEPH, "reboot pve1").next_failure == f"every running HA guest {end}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("has_cib", "effect"), [(False, "leave no node quorate"), (True, "stop the cluster")]
 )
@@ -240,6 +248,7 @@ def test_a_role_stays_on_a_paused_node_when_another_owner_comes_back(file, golde
     golden(outcome.services[0].text)
 
 
+@pytest.mark.slow
 def test_availability_takes_several_files_of_one_cluster(file, crm, tmp_path):
     files = file(QDEVICE.read_text("utf-8"), "corosync.conf"), crm(["node1", "node2"], PDU, APP)
     whole = quorate.availability(tmp_path)
@@ -307,6 +316,7 @@ def test_the_figures_of_the_manual_count_the_qdevice_and_its_paths(file):
     assert share(quorate.availability(QDEVICE, supplement=file(example))) == expected
 
 
+@pytest.mark.slow
 def test_a_site_with_the_qdevice_and_a_risk_stop_the_cluster_alone(file):
     risk = 'risks = [{ name = "Switch", links = ["Fibre"], paths = ["node2"] }]'
     figures = quorate.availability(QDEVICE, supplement=file(TWO_ROOMS + FIBRE + risk))

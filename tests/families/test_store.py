@@ -50,6 +50,7 @@ def visible_text(page):
     return re.sub(r"<(style|script)>.*?</\1>|<[^>]*>|quorate1:\S+", " ", read(page), flags=re.S)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("file", "code"), [("good.ini", 0), ("stale.ini", 1), ("sloppy.ini", 3)])
 def test_check_exits_as_for_any_cluster_and_says_nothing_of_windows(file, code):
     run = quorate("check", file)
@@ -57,6 +58,7 @@ def test_check_exits_as_for_any_cluster_and_says_nothing_of_windows(file, code):
     assert not OF_WINDOWS.search(run.stdout)
 
 
+@pytest.mark.slow
 def test_refuted_claim_is_explained_drawn_and_published():
     run = quorate("check", "stale.ini", "-o", "out", "--junit", "j.xml", "--sarif", "s.sarif")
     assert "Add -v for the assumptions and 1 note." in run.stdout
@@ -68,6 +70,7 @@ def test_refuted_claim_is_explained_drawn_and_published():
     assert "reads-are-fresh" in {result["ruleId"] for result in results}
 
 
+@pytest.mark.slow
 def test_json_follows_the_schema_and_an_unmodelled_setting_gives_unknown():
     clusters = valid_json(quorate("check", *FILES, "--json", "--claim", "reads-are-fresh"))
     verdicts = [cluster["findings"][0]["verdict"] for cluster in clusters]
@@ -100,6 +103,7 @@ def test_hostile_names_stay_text():
     assert '<i>"\\n' in "".join(ElementTree.parse(picture).getroot().itertext())
 
 
+@pytest.mark.slow
 def test_review_answers_each_topic_and_says_nothing_of_windows():
     run = quorate("review", "stale.ini", "sloppy.ini", "-o", "out")
     assert (run.returncode, run.stderr) == (1, "")
@@ -170,6 +174,7 @@ def test_certificates_are_confirmed_only_for_their_own_store():
     assert quorate("recheck", "out", "--against", "other.ini").returncode == 1
 
 
+@pytest.mark.slow
 def test_certificate_without_its_family_names_the_family(monkeypatch, tmp_path):
     quorate("check", "good.ini", "-o", "out")
     monkeypatch.undo()
@@ -179,6 +184,7 @@ def test_certificate_without_its_family_names_the_family(monkeypatch, tmp_path):
     assert "the family 'store' is not installed" in run.stdout
 
 
+@pytest.mark.slow
 def test_mutant_is_refuted_and_its_line_is_replayed_without_the_claim_file():
     claims = "import quorate\nstore = quorate.load('good.ini')\n"
     claims += "CLAIMS = tuple(store.family.claims(store.config))\n"

@@ -5,6 +5,8 @@ import pkgutil
 from importlib import import_module
 from pathlib import Path
 
+import pytest
+
 from quorate import families
 from quorate.errors import Place
 from quorate.families.kit.settings import Entry, Modelled, SettingsTable
@@ -25,6 +27,7 @@ def read(table, name, text):
     return table.parsed(name, text, PLACE, notes.append), notes
 
 
+@pytest.mark.slow
 def test_no_type_is_missing():
     """Some tables are built inside functions, so this test reads the source."""
     sources = {path: path.read_text("utf-8") for path in Path(*families.__path__).rglob("*.py")}

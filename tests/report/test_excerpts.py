@@ -39,12 +39,14 @@ def _quoted(folder: Path, text: str, line: int, encoding: str = "utf-8") -> list
     return excerpt(Place(str(folder / "input"), line), vocabulary())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "cp1252"])
 def test_a_line_is_numbered_and_underlined(tmp_path: Path, encoding: str) -> None:
     lines = _quoted(tmp_path, '\tsite = "Köln"  # ask Kim\r\nvotes = 1\r\n', 1, encoding)
     assert lines == ['  1 | site = "Köln"', "    | ^^^^^^^^^^^^^"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [
@@ -162,6 +164,7 @@ def test_a_command_that_may_hold_a_password_is_withheld(tmp_path: Path, command:
         assert excerpt(last_line, vocabulary(), withheld=["withheld"]) == ["withheld"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("family", EXAMPLES)
 def test_no_quotable_word_is_the_name_of_a_secret(family):
     assert families()[family].quotable.settings

@@ -7,6 +7,8 @@ from benchmarks.databases import member_list
 from quorate.errors import InputError
 from tests.families.edited import example, file, fixture
 
+pytestmark = pytest.mark.slow
+
 MARKER = "zebra7x"
 BITNAMI = fixture("deployments/minimal-bitnami-redis")
 ETCD = fixture("deployments/minimal-etcd-image")

@@ -136,12 +136,16 @@ def holds_in_every_engine(model):
     return holds
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_every_engine_gives_the_expected_verdict(name):
     body, expected = CASES[name]
     assert holds_in_every_engine(model_of(body)) == expected
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @pytest.mark.drawn
 @pytest.mark.parametrize("seed", range(3 * TIMES))
 def test_the_engines_agree_on_random_specs(seed):
@@ -202,12 +206,16 @@ def test_the_rewrite_in_an_idle_trace_leads_to_a_certified_proof(check, tmp_path
     assert quorate("simulate", tmp_path / "spec.py").returncode == 0
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 def test_a_loop_that_is_also_fair_in_tla_has_no_note(check):
     outcome = check(action("a", {0: [0]}, WEAK) + reaches(2))
     assert outcome.returncode == 1
     assert "TLA+" not in outcome.stdout
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 def test_a_constraint_that_cuts_off_a_fair_group_proves_nothing(check):
     constraint = method("constraint", "small", "return self.x[node] == 0")
     outcome = check(action("a", FLIP) + group('"weak"') + constraint + reaches(2))

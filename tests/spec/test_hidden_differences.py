@@ -5,6 +5,8 @@ import pytest
 import quorate
 from tests.spec.compiler.agreement import module_of
 
+pytestmark = [pytest.mark.newest, pytest.mark.slow]
+
 HEAD = """
 import functools, logging, queue, threading
 from dataclasses import dataclass

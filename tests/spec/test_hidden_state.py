@@ -4,6 +4,8 @@ import pytest
 
 from tests.cli.running import quorate
 
+pytestmark = [pytest.mark.newest, pytest.mark.slow]
+
 SPEC = """\
 from collections import Counter, OrderedDict, deque
 import quorate as q

@@ -13,6 +13,8 @@ from quorate.spec.instance import SpecInstance
 from quorate.spec.linearizability import Abandon, Invoke, Respond, linearization
 from quorate.spec.order import watch
 
+pytestmark = pytest.mark.newest
+
 FIRST, SECOND = object(), object()
 
 
@@ -98,6 +100,7 @@ def puts(*values):
     return tuple(e for value in values for e in (Invoke("a", "put", (value,)), Respond("a", None)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sequential", [Register, Slots, Types, Sentinels, Aliases, KeyOrder])
 def test_only_the_state_of_the_object_counts(sequential):
     summary = summariser(sequential)
@@ -120,6 +123,7 @@ def test_equal_floats_may_be_different_arguments():
     assert summary(puts(0.0)) != summary(puts(-0.0))
 
 
+@pytest.mark.slow
 def test_the_first_history_with_a_summary_can_stand_for_all_others():
     rng, summary, firsts, merged = random.Random(1), summariser(Register), {}, 0
     for _ in range(80):
@@ -188,6 +192,7 @@ def test_clients_may_call_forever(tmp_path):
     assert (results["linearizable"].verdict, results["set"].verdict) == ("proved", "refuted")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "history", ["self.history", "getattr(self, 'his' + 'tory')", "events(self)"]
 )
@@ -201,6 +206,7 @@ def test_a_spec_that_reads_its_history_sees_all_of_it(tmp_path, history):
     assert len(results["short"].trace.steps) == 4
 
 
+@pytest.mark.slow
 def test_an_error_in_one_order_of_the_calls_is_found():
     class Divisor(Register):
         def invert(self):

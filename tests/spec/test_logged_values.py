@@ -10,6 +10,8 @@ from quorate.spec.instance import SpecInstance
 from quorate.spec.values import mismatches
 from tests.spec.compiler.agreement import module_of
 
+pytestmark = [pytest.mark.newest, pytest.mark.slow]
+
 HEAD = """
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Mapping, Sequence

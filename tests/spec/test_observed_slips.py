@@ -15,6 +15,8 @@ from quorate.spec.instance import SpecInstance
 from quorate.spec.slips.calls import CallObserver
 from quorate.spec.slips.walks import Observer
 
+pytestmark = pytest.mark.slow
+
 
 class Cell:
     value = 0
@@ -458,6 +460,7 @@ def short_walks(monkeypatch):
         monkeypatch.setattr(observer, "calls_to_confirm", 1500)
 
 
+@pytest.mark.newest
 @pytest.mark.usefixtures("short_walks")
 @pytest.mark.parametrize(
     "spec",
@@ -473,6 +476,7 @@ def test_a_slip_is_reported_at_its_line(spec):
     assert linecache.getline(__file__, note.place.line).endswith(f"# {note.id}\n")
 
 
+@pytest.mark.newest
 @pytest.mark.parametrize(
     "spec",
     [
@@ -485,6 +489,7 @@ def test_a_healthy_twin_is_quiet(spec):
     assert observation(spec).notes == []
 
 
+@pytest.mark.newest
 @pytest.mark.usefixtures("short_walks")
 def test_only_what_a_crash_really_resets_is_listed():
     assert observation(Service).reset == ["session"]
@@ -514,7 +519,6 @@ class Mirror(q.Crashes, nodes=Node, durable=["saved"], max_crashes=1):
 """
 
 
-@pytest.mark.slow
 def test_a_symbolic_proof_passes_with_the_warning_in_each_format(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "mirror.py").write_text(COMPILED)

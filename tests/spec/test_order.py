@@ -251,21 +251,25 @@ REPEATED = [
     "x = 'z'\nfor n in MANY:\n    if n < x: x = n",
     "for n in MANY: self.send(Note(n))\nfor m in self.in_flight(): self.receive(m)\nx = ''",
 ]
-KINDS = ["action", pytest.param("process", marks=pytest.mark.slow)]
+KINDS = [pytest.param("action", marks=pytest.mark.newest), "process"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("body", PICKS)
 def test_a_pick_is_refused(write, body, kind):
     assert_refused(write(body, kind=kind))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("body", RUN_ONCE + REPEATED)
 def test_order_free_code_is_proved(write, body, kind):
     assert_proved(write(body, kind=kind))
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @pytest.mark.parametrize("body", RUN_ONCE)
 def test_plainly_order_free_code_is_not_repeated(write, body):
     instance = instance_of(write(body), None, None, None)
@@ -276,6 +280,8 @@ def test_plainly_order_free_code_is_not_repeated(write, body):
         assert len([*results]) == 1
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("top", "attribute", "body"),
     [
@@ -296,6 +302,8 @@ def test_a_pick_at_import_time_is_refused(write, top, attribute, body):
     assert_refused(write(body, top, attribute))
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("top", "attribute", "body"),
     [
@@ -323,6 +331,8 @@ def test_a_constant_from_another_file_is_checked(write, tmp_path):
     assert_refused(write("x = HEAD", "from replica_names import HEAD"))
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @pytest.mark.parametrize("source", ["self.age", "self.age.keys()", "iter(self.age)"])
 def test_a_loop_with_yield_follows_the_order_of_a_dict(write, source):
     body = f"self.age = dict(c=1, a=1)\nyield\nfor x in {source}:\n    yield\n    break"
@@ -347,6 +357,8 @@ def test_code_without_source_is_unknown_whichever_item_comes_first(write, test):
     assert isinstance(verdicts(path)[0], Unknown)
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @pytest.mark.parametrize("read", ["t = sum(d[n] for n in NAMES)", "for n in NAMES: t += d[n]"])
 def test_reading_a_defaultdict_adds_keys_in_the_order_of_the_set(write, read):
     body, top = f"d, t = defaultdict(int), 0\n{read}", "from collections import defaultdict"

@@ -50,6 +50,8 @@ def spec_of(body):
     return module_of(HEAD + textwrap.indent(body, "        "))["Tested"]
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @examples(100)
 @given(st.integers(0, 2**32))
 def test_each_step_ends_where_the_generator_yields(seed):

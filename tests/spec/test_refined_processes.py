@@ -5,6 +5,8 @@ import pytest
 from tests.cli.running import quorate, sentence
 from tests.sweeping import one_in
 
+pytestmark = [pytest.mark.newest, pytest.mark.slow]
+
 SPEC = """\
 import quorate as q
 

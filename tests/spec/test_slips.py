@@ -6,6 +6,8 @@ import quorate as q
 from quorate.checker.claim_files import load_claims
 from quorate.errors import InputError
 
+pytestmark = pytest.mark.newest
+
 LOCK = """\
 import quorate as q
 
@@ -43,6 +45,7 @@ def load(tmp_path):
     return load
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "line", "reason"),
     [
@@ -71,6 +74,7 @@ def test_a_slip_is_refused_at_its_line(load, old, new, line, reason):
     assert reason in str(refusal.value)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new"),
     [

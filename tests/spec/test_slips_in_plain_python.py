@@ -9,6 +9,8 @@ from quorate.errors import InputError
 from quorate.spec.instance import SpecInstance
 from quorate.spec.slips import refuse_slips
 
+pytestmark = [pytest.mark.newest, pytest.mark.slow]
+
 SPEC = """\
 import enum
 from collections import defaultdict

@@ -96,6 +96,7 @@ def test_with_fixed_sizes_a_formula_has_the_value_that_the_evaluator_gives(seed)
     assert isinstance(solver.check([fo.and_(*facts), fo.not_(true)], 60), Unsatisfiable)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(40 * TIMES))
 def test_formulas_that_are_true_somewhere_are_not_unsatisfiable_over_free_sorts(seed):
     random = Random(seed)
@@ -153,6 +154,7 @@ def with_x(x):
     return fo.or_(C(x), fo.equal(x, X))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "formulas",
     [

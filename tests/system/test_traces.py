@@ -36,6 +36,7 @@ def traces(draw: st.DrawFn) -> Trace:
     return Trace(draw(states), taken, draw(st.one_of(st.none(), st.integers(0, len(taken)))))
 
 
+@pytest.mark.slow
 @given(traces())
 def test_a_trace_is_read_back_from_its_json(trace):
     data = json.loads(json.dumps(trace.to_json()))
@@ -101,6 +102,7 @@ def test_a_line_that_unpacks_to_no_json_is_refused():
             from_line(packed(raw))
 
 
+@pytest.mark.slow
 def test_a_line_that_unpacks_to_far_too_much_is_refused():
     with pytest.raises(EvidenceError, match="far too large"):
         from_line(packed(b" " * (65 * 1024 * 1024)))

@@ -114,6 +114,7 @@ def test_faults_are_survived_as_the_votes_say(config, name, expected):
     assert holds(config, name) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "config",
     [
@@ -134,6 +135,7 @@ def test_the_likely_run_splits_a_cluster_of_any_size(config):
     assert any(len(quorate_rings(standings(python.instance, state))) == 2 for state in states)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("device", [FFSPLIT, LMS], ids=["ffsplit", "lms"])
 def test_the_rules_for_two_rings_agree_with_the_general_ones(device):
     config, faults = cluster(4, device=device), [("crash", "path"), ("partition",), ("path",)]
@@ -229,6 +231,7 @@ def test_a_scenario_survives_json_and_other_data_is_refused():
         Corosync().decode(data)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "steps", "outcomes"),
     [
@@ -355,6 +358,7 @@ def test_check_tells_the_votes_and_its_trace_line_and_certificates_are_confirmed
     assert recheck.returncode == 0, recheck.stdout
 
 
+@pytest.mark.slow
 def test_an_audit_mixes_families_and_reads_a_conf_with_its_status_once(tmp_path):
     fleet = tmp_path / "fleet"
     write(fleet, 1)

@@ -102,6 +102,7 @@ def test_a_dead_qdevice_client_costs_the_vote_unless_it_is_restarted():
     assert quorate_sets(QDEVICE, "kill qdevice on node1", "crash node2") == {"", "node1"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "step", "fenced"),
     [
@@ -123,6 +124,7 @@ def test_which_nodes_a_fault_gets_fenced(path, step, fenced):
     assert {" ".join(outcome.fenced) for outcome in outcomes(path, step)} == fenced
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "node"), [(CEPH, "pve1"), (SBD, "hana1")])
 def test_only_a_hardware_watchdog_stops_a_frozen_node(path, node, write):
     steps = f"freeze {node}", f"thaw {node}"
@@ -227,6 +229,7 @@ def test_a_stored_scenario_keeps_its_links_and_its_failover(write):
         assert (stored.name, stored.scenario) == (claim.name, claim.scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("mode", "second", "is_single"),
     [

@@ -108,6 +108,7 @@ def test_an_etcd_member_moves_to_a_third_site(load):
     follow(load, files, "move etcd", placed({"cp1": "A", "cp3": "B", "new-host": "new-site"}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("decision", ["require a separate node", "spread", "use a PodDisruption"])
 def test_advised_yaml_gives_the_verified_scheduling(load, decision):
     budget = {"maxUnavailable": 2, "selector": {"matchLabels": {"app": "db"}}}

@@ -186,6 +186,7 @@ def test_force_new_cluster_is_found_in_variables_and_arguments(load, files):
     assert not loaded.notes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [
@@ -219,6 +220,7 @@ def test_working_members_leave_nothing_open(load):
         assert (loaded.notes, conditions(loaded)) == ((), "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(10))
 def test_writing_out_defaults_changes_nothing(load, seed):
     draw, files = Random(seed), dict(CONFIGURED)

@@ -66,6 +66,7 @@ def test_bad_yaml_gets_one_sentence_with_its_line_and_without_its_values(load, l
     assert SECRET not in str(error.value)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [
@@ -153,6 +154,7 @@ def test_an_export_has_the_same_cluster_and_no_password(folder, tmp_path, family
     assert not [path for path in export.glob("*/*") if SECRET in path.read_text()]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text"),
     [

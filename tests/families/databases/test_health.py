@@ -46,6 +46,7 @@ def check_edit(load, files, text, edit, expected):
     assert SECRET not in finding
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "name"),
     [
@@ -61,6 +62,7 @@ def test_a_healthy_session_is_quiet(load, files, name):
     assert (warnings(loaded), conditions(loaded)) == ([], "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "old", "new", "expected"),
     [
@@ -90,6 +92,7 @@ def test_an_unhealthy_line_of_redis_is_named(load, command, old, new, expected):
     check_edit(load, REDIS, session("valkey-9.1", command), (old, new), expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
@@ -122,6 +125,7 @@ def test_the_health_of_a_server_outside_the_cluster_does_not_count(load):
     assert [*notes(load(REDIS | other))] == ["no-member"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [f"endpoint status --cluster -w {form}" for form in ("simple", "table", "json")]
@@ -177,6 +181,7 @@ def test_other_reports_of_etcd(load):
     assert "NOSPACE" in notes(load(added(members, alarm)))["unhealthy-status"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "old", "new", "expected"),
     [
@@ -196,6 +201,7 @@ def test_an_unhealthy_line_of_patroni_is_named(load, command, old, new, expected
     check_edit(load, files, session("patroni-4.1", command), (old, new), expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("table", "healthy", "unhealthy"),
     [
@@ -244,6 +250,7 @@ def test_a_health_command_is_never_skipped(load, text, is_skipped):
     assert [*notes(load({"paste.txt": paste}))] == ([] if is_skipped else ["not-read"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text", "is_skipped"),
     [
@@ -262,6 +269,7 @@ def test_a_status_beside_a_deployment_is_never_skipped(load, name, text, is_skip
     assert ("not-read" not in notes(load(files | {name: text}))) is is_skipped
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_command", [True, False])
 def test_an_info_that_ends_before_the_role_is_refused(load, has_command):
     command, _, info = session("redis-6.2", "1 -p 6379 info").partition("\n")
@@ -271,6 +279,7 @@ def test_an_info_that_ends_before_the_role_is_refused(load, has_command):
     assert not notes(load(REDIS | {"status.txt": prompts[1] + info.partition("# Clients")[0]}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("deployment", "text", "expected"),
     [
@@ -292,6 +301,7 @@ def test_a_status_may_be_saved_as_a_page(load):
     assert "unhealthy-status" in notes(load({"a.txt": member_list(3), "status.md": report}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text"),
     [

@@ -48,6 +48,7 @@ def test_only_the_user_turns_a_warning_into_a_requirement():
     assert [own.expectation for own in named] == [Expectation.HOLDS] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("loaded", "steps", "condition"),
     [
@@ -98,6 +99,7 @@ EMPTY_DIR = f"""{POD}\
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [

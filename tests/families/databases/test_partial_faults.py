@@ -88,6 +88,7 @@ def test_pause_mentions_freeze():
     assert "use freeze" in what_if(THREE, "pause a").reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("steps", "expected"),
     [

@@ -160,6 +160,7 @@ def test_now_starts_from_the_present_standby_and_says_why_nobody_leads(folder, g
     golden(dict(outcome.details)["Why"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [
@@ -258,6 +259,7 @@ def test_advise_repairs_a_diverging_replica_with_pg_rewind(folder):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("host", ["h1", "h2", "h3"])
 def test_a_mistyped_scope_is_blamed_on_its_own_file(load, host):
     files = swapped(PATRONI, "scope: shop", "scope: Shop", f"{host}/patroni.yml")
@@ -286,6 +288,7 @@ def test_the_output_that_differs_from_the_majority_is_blamed(load, name, usual, 
         load(files)
 
 
+@pytest.mark.slow
 def test_advice_spells_a_new_etcd_member_consistently(load):
     loaded = load(PATRONI)
     [edit] = (e for e in loaded.family.edits(loaded.config) if "add an etcd" in e.decision)

@@ -112,6 +112,7 @@ def test_what_the_files_do_not_show_is_a_condition(load, files, condition):
     assert not unknown(loaded)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [

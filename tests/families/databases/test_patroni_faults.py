@@ -122,6 +122,7 @@ def test_an_unknown_kind_of_watchdog_is_refused(load):
         load(watchdog("ipmi"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "is_shown"), [(ASYNC, True), (SYNC, False), (watchdog("hardware", -1), False)]
 )

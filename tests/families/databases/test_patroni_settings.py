@@ -17,6 +17,8 @@ from tests.cli import running
 from tests.families.databases.inputs import added, conditions, notes, objections, swapped, unknown
 from tests.families.databases.test_etcd import FORCING, THREE, health, what_decides
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(patroni.__file__).parent / "examples" / "patroni-synchronous"
 EXAMPLE = {p.relative_to(ROOT).as_posix(): p.read_text(encoding="utf-8") for p in ROOT.rglob("*.*")}
 FAILSAFE = added(EXAMPLE, "failsafe_mode: true", "show-config.yml")
@@ -68,7 +70,6 @@ def test_a_working_cluster_leaves_nothing_open(load, files):
     assert (loaded.notes, conditions(loaded), loaded.config.is_synchronous) == ((), "", True)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [
@@ -243,7 +244,6 @@ def export(folder, tmp_path):
     return run
 
 
-@pytest.mark.slow
 @running.posix_only
 def test_an_export_has_what_the_servers_report(export):
     files = EXAMPLE | {f"db{n}/state.json": state()["db2/state.json"] for n in (1, 3)}
@@ -252,7 +252,6 @@ def test_an_export_has_what_the_servers_report(export):
     assert loaded.config.constants()["local_committers"] == {"db2"}
 
 
-@pytest.mark.slow
 @running.posix_only
 @pytest.mark.parametrize(
     ("old", "new", "doubt"),
@@ -285,7 +284,6 @@ def test_an_export_has_dead_members_and_every_flag(export, files):
     assert (members, unknown(loaded)) == ([(True, ""), (False, ""), (False, "h3")], "")
 
 
-@pytest.mark.slow
 @running.posix_only
 @pytest.mark.parametrize(
     "files",

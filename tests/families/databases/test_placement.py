@@ -130,6 +130,7 @@ def test_the_limit_of_a_spread_is_its_fullest_domain(count, skew, domains):
     assert most_in_domain(count, skew, domains) == fullest
 
 
+@pytest.mark.slow
 def test_the_counterexample_shows_the_placement():
     run = result(pods(), CRASH).run
     assert run.explanation.conclusion[0].startswith(
@@ -168,6 +169,7 @@ def test_zones_are_checked_if_the_files_or_the_user_mention_them():
     assert is_checked(changed(pods(), promises=Promises((("site", 1),))))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [CRASH, SITE])
 def test_a_known_placement_counts_even_if_it_breaks_the_rules(name):
     hosts = (Host("a", machine="w", site="z"), Host("b", machine="w", site="z"), Host("c"))
@@ -183,6 +185,7 @@ def test_an_unplaced_pod_can_join_a_pinned_one_but_not_an_outside_host():
         assert result(loaded, CRASH).as_expected is holds
 
 
+@pytest.mark.slow
 def test_a_machine_can_be_another_node_and_has_one_site():
     def read(site):
         hosts = (Host("a", site="x"), Host("b", machine="a", site=site), Host("c", site="y"))
@@ -195,6 +198,7 @@ def test_a_machine_can_be_another_node_and_has_one_site():
         read("y")
 
 
+@pytest.mark.slow
 def test_a_failure_domain_of_unplaced_pods_is_not_proved():
     loaded = changed(pods(), risks=(Risk("rack", ("a",)),))
     assert "which pods" in result(loaded, "survives-risk(rack)").reason
@@ -213,6 +217,7 @@ def test_budgets_decide_drains_but_not_crashes(minimums, survives, finishes):
     assert result(loaded, CRASH).counterexample
 
 
+@pytest.mark.slow
 def test_a_missing_budget_is_a_warning():
     found = result(pods(budgets=()), "survives-drain")
     assert not found.is_promised

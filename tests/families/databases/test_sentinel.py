@@ -84,6 +84,7 @@ def test_who_accepts_writes_after_the_steps(folder, files, steps, writers):
     assert {"".join(n[-1] for side in o.running for n in side) for o in answer.outcomes} == writers
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [

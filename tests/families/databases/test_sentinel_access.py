@@ -39,6 +39,7 @@ RENAMED = both("rename-command config other", "sentinel rename-command shop CONF
 NO_CHANNELS = sentinel_files(3, "user default on nopass ~* +@all")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "files",
     [
@@ -62,6 +63,7 @@ def test_a_working_cluster_raises_no_doubt(load, files):
     assert (loaded.notes, conditions(loaded)) == ((), "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [
@@ -118,6 +120,7 @@ def test_a_sentinel_ignores_the_unit_of_a_number(load):
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [
@@ -159,6 +162,7 @@ def test_what_the_files_cannot_show_is_a_condition(load, files, condition):
     assert (unknown(loaded), loaded.why_survival_is_unknown) == ("", None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(12))
 def test_writing_out_defaults_changes_nothing(load, seed):
     draw, version = Random(seed), [(6, 2), (8, 0)][seed // 6]

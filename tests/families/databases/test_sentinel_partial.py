@@ -24,7 +24,7 @@ from tests.families.databases.test_placement import (
 )
 from tests.sweeping import swept
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 
 def redis(servers="abc", sentinels="abc", quorum=2, **settings):
@@ -50,7 +50,6 @@ def outcomes(loaded, steps):
     return answer.outcomes
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("loaded", "steps", "masters", "violations"),
     [
@@ -83,7 +82,6 @@ def test_what_if(loaded, steps, masters, violations):
     assert {v.kind[:4] for o in found for v in o.violations} == {*violations.split()}
 
 
-@pytest.mark.slow
 def test_a_quick_restart_without_persistence_empties_the_replicas():
     found = outcomes(CACHE, "kill redis on a")
     [quick] = (o for o in found if o.running == [["a"]])
@@ -92,14 +90,12 @@ def test_a_quick_restart_without_persistence_empties_the_replicas():
     assert {len(o.violations) for o in found if "redis is dead" in o.data["nodes"]["a"]} == {0}
 
 
-@pytest.mark.slow
 def test_flapping_is_an_outage_until_the_link_heals():
     assert {o.services[0].runs for o in outcomes(FLAPPING, "cut a b")} == {False}
     assert stays_up(FLAPPING, "cut a b", "heal")
     assert stays_up(EAGER, "cut a b", "heal", "cut b c", "heal", "cut a b")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("loaded", "name", "words"),
     [
@@ -120,7 +116,6 @@ def test_a_counterexample_names_its_cause(loaded, name, words):
     assert words in headline(loaded, name)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("faults", [("freeze", "kill"), pytest.param("", id="all", marks=swept)])
 def test_the_proofs_and_their_mutants(faults):
     names = tuple(name for name in COUNTING.config.partial_properties if name.endswith(faults))
@@ -134,7 +129,6 @@ def test_the_proofs_and_their_mutants(faults):
     assert {r.verdict for r in results if r.query.mutant} == {"refuted"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("loaded", [PAIR, pytest.param(running(Sentinel), marks=swept)])
 def test_the_properties_agree_with_what_if(loaded):
     machines = loaded.config.machines or loaded.config.names
@@ -164,11 +158,9 @@ def test_a_cut_is_reported_only_if_a_higher_quorum_helps(loaded, is_reported):
     assert names.intersection(loaded.config.partial_properties) == expected
 
 
-@pytest.mark.slow
 def test_the_higher_quorum_is_verified():
     assert "set quorum to 2" in repr(find_advice(EAGER, Limits(processes=1)).forgotten)
 
 
-@pytest.mark.slow
 def test_a_proof_of_one_master_comes_with_a_note_about_freezes():
     assert "no-dual-activity-after-freeze" in next(Sentinel().not_checked(COUNTING.config))

@@ -29,6 +29,7 @@ MISTYPED = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("more", "text"),
     [
@@ -81,6 +82,7 @@ def test_running_settings_win_over_the_file(load):
     assert "not-read" in notes(load(RUNNING | {"a.txt": "appendonly\nno\n"}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", MISTYPED)
 def test_a_mistyped_password_is_not_repeated(load, line):
     try:

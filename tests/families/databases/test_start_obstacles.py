@@ -57,6 +57,7 @@ subjects: [{kind: ServiceAccount, namespace: shop, name: db}]
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "cause"),
     [
@@ -79,6 +80,7 @@ def test_only_unseen_permissions_are_a_condition(load):
         assert ("service account" in conditions(loaded)) is ("rbac.yaml" not in files)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "bad", "good"),
     [
@@ -102,6 +104,7 @@ def test_quotas_and_network_settings_reach_the_verdict(load):
     assert "ndots" in conditions(load(swapped(ETCD, PODS, dns + PODS)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("flag", "bad", "good"),
     [
@@ -116,6 +119,7 @@ def test_etcd_options(load, flag, bad, good):
     assert not obstacle(load(swapped(files, "VALUE", good)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "bad", "good"),
     [("loglevel", "info", "notice"), ("dbfilename", "/a/b", "b"), ("daemonize", "true", "yes")],
@@ -156,6 +160,7 @@ def test_a_start_script_must_outlive_a_daemon(load):
     assert "keeps running" in conditions(load(swapped(files, "exec ", "")))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "key", "valid", "invalid"),
     [

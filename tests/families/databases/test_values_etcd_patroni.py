@@ -116,6 +116,7 @@ def test_the_model_uses_patronis_fallbacks(load):
     assert (member.safety_margin, member.automatic_margin, member.nofailover) == (None, None, True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("certain", "uncertain"),
     [

@@ -48,6 +48,7 @@ def example(number, login="none"):
     return files
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", EXAMPLES)
 @pytest.mark.parametrize("login", ["password", "acl"])
 def test_authentication_changes_nothing(load, number, login):
@@ -82,6 +83,7 @@ def test_the_tutorial_fails_because_it_has_one_host(verdict):
     assert verdict(files, "survives-crash(1)").mark is Mark.FAIL
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "expected"),
     [

@@ -32,6 +32,7 @@ def decisions(loaded):
     return "\n".join(edit.decision for edit in loaded.family.edits(loaded.config))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("version", "flags", "objection", "condition"),
     [
@@ -103,6 +104,7 @@ def test_an_image_or_a_status_shows_the_version_of_etcd(load):
     assert "etcd 3.7 has no flag" in objections(load(etcd("", "etcd --enable-v2") | status))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("version", "enabled", "objection", "condition"),
     [
@@ -140,6 +142,7 @@ def test_advice_adds_a_learner_only_if_etcd_has_learners(load, version, has_lear
     assert any("--learner" in step or "promote" in step for step in steps) is has_learners
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("version", "has_failsafe"), [("2.1.4", False), ("3.0.0", True)])
 def test_patroni_ignores_a_setting_that_it_lacks(load, version, has_failsafe):
     files = PATRONI | {"version.txt": f"$ patroni --version\npatroni {version}\n"}
@@ -163,6 +166,7 @@ def test_a_tag_that_only_some_members_know_is_unknown(load):
     assert "3.1 ignores tags.failover_priority" in objections(load(PATRONI | files))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("image", "directive", "objection"),
     [

@@ -16,6 +16,8 @@ from tests.families.databases import inputs
 from tests.families.databases.inputs import added, notes, swapped
 from tests.oracles.database_files import ETCD, PATRONI, SENTINEL, changed, without
 
+pytestmark = pytest.mark.slow
+
 DEPLOYMENTS = Path(__file__).parents[2] / "testdata" / "deployments"
 UNLISTED = without(PATRONI, "patronictl-list.txt")
 COMMIT = "postgresql.parameters.synchronous_commit"
@@ -55,7 +57,6 @@ def longest(loaded):
     return ends(Wait.either(takeover.wait for takeover in takeovers(loaded)))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "step", "expected"),
     [
@@ -114,7 +115,6 @@ def test_the_data_answer_follows_the_replication(load, files, step, expected):
     assert what_if(load(files), step).data.loss.value == expected
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "files",
     [
@@ -189,7 +189,6 @@ def test_a_timer_in_the_wrong_unit_gets_a_warning(load, files, time):
     assert f"({time})" in notes(load(files))["unusual-timer"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "upper_ends"),
     [

@@ -44,6 +44,7 @@ def kubespray(variables):
     return KUBESPRAY | {"group_vars/all/etcd.yml": variables}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "expected"),
     [
@@ -70,6 +71,7 @@ def test_variables_become_patroni_settings(load, files, expected):
     assert "not-read" not in notes(loaded)
 
 
+@pytest.mark.slow
 def test_each_level_of_variables_overrides_the_previous_ones(load):
     levels = [
         ("roles/common/defaults/main.yml", "patroni_tags: "),
@@ -105,6 +107,7 @@ def test_aliases_of_one_machine_fail_together(verdict, port, expected):
     assert verdict(added(KUBESPRAY, aliases), "survives-crash(1)").verdict == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "reason"),
     [
@@ -181,6 +184,7 @@ def test_a_settings_file_selects_a_pigsty_cluster(folder):
     assert [member.host for member in config.members] == ["meta-1"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "message"),
     [

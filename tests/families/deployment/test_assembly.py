@@ -140,6 +140,7 @@ def test_an_announced_port_must_be_published(load):
     assert load(swapped(PUBLISHED, "6380:6379", "6381:6379")).why_survival_is_unknown
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text", "expected"),
     [

@@ -42,6 +42,7 @@ def redis(lines):
     return {"compose.yml": text, ".env": "PRIORITY=7\n", "conf/s.conf": MONITOR + NAMES}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -70,6 +71,7 @@ def test_each_way_to_set_up_a_sentinel_gives_the_same_cluster(load, lines):
     assert not hosts.note.is_warning
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "reason"),
     [
@@ -85,6 +87,7 @@ def test_what_is_not_followed_is_reported(load, lines, reason):
     assert reason in objections(load(redis(f"volumes: [./conf:/c]\n{lines}")))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("more", "reason"),
     [
@@ -109,6 +112,7 @@ def test_variables_override_the_mounted_file_of_patroni(load, golden):
 WORKING = redis("command: redis-sentinel /s.conf\nvolumes: [./conf/s.conf:/s.conf]")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "reason"),
     [
@@ -124,6 +128,7 @@ def test_a_container_that_cannot_work_as_modelled_is_unknown(load, lines, reason
     assert reason in unknown(load(added(redis(lines), top, "compose.yml")))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("volume", "flags", "problem"),
     [
@@ -156,6 +161,7 @@ def test_the_names_of_containers_are_a_condition(load):
     assert any("stopped container" in condition for condition in load(WORKING).conditions)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("service", "ids"),
     [

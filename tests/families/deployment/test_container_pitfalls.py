@@ -86,16 +86,19 @@ CONDITIONAL = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("files", "reason"), UNKNOWN)
 def test_a_project_that_may_not_run_as_written_is_reported(load, files, reason):
     assert reason in objections(load(files))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("files", "condition"), CONDITIONAL)
 def test_an_assumption_about_docker_is_a_condition(load, files, condition):
     assert condition in conditions(load(files))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "files",
     [
@@ -138,6 +141,7 @@ def test_a_consul_agent_reads_only_the_files_that_it_is_given(load):
     assert "c2" not in load(consul("server", "server", "client")).config.names
 
 
+@pytest.mark.slow
 def test_an_inherited_replica_limit_does_not_separate_services(verdict):
     files = etcd("extends: {file: base.yml, service: base}")
     files["base.yml"] = f"services:\n  base:\n    {APART}"

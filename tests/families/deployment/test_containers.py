@@ -75,6 +75,7 @@ def test_a_file_that_only_a_shell_could_work_out_is_unknown(script):
     assert follow(script).files.read("t") is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "script",
     [
@@ -130,6 +131,7 @@ CMD ["redis-sentinel", "s.conf"]
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "quorum"),
     [
@@ -149,6 +151,7 @@ def test_a_built_image_fills_in_its_template(load, files, quorum):
     assert "not-read" not in notes(loaded)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "files",
     [

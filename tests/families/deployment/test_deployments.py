@@ -60,6 +60,7 @@ def test_every_case_has_an_expected_verdict():
     assert {path.name for path in CASES.iterdir()} == {*SURVIVES_A_CRASH, *NODES_OF_MINIMAL_INPUTS}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("case", "nodes"), NODES_OF_MINIMAL_INPUTS.items())
 def test_a_profile_needs_only_its_mandatory_variables(case, nodes):
     loaded = quorate.load(CASES / case)

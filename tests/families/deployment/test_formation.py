@@ -29,6 +29,7 @@ def obstacle(loaded):
     return loaded.why_survival_is_unknown or unknown(loaded)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "cause", "old", "new"),
     [
@@ -56,6 +57,7 @@ def test_an_obstacle_prevents_proofs_until_it_is_removed(load, name, cause, old,
     assert not obstacle(load(swapped(case(name), old, new)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "cause", "old", "new"),
     [
@@ -86,6 +88,7 @@ def test_a_start_script_can_contradict_that_a_file_is_unused(load):
     assert "prod.yml too" in obstacle(load(files))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("shell", "tag", "good", "bad"),
     [("bash", "7.2", " -e", ""), ("sh", "7.2", "", " -e"), ("sh", "7.2-alpine", " -e", "")],
@@ -139,6 +142,7 @@ def test_zalandos_budget_does_not_protect_a_strictly_required_standby(verdict):
     assert verdict(swapped(files, "  teamId", strict), "survives-drain").verdict == "refuted"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "code"),
     [

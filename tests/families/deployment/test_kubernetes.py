@@ -103,6 +103,7 @@ def places(loaded):
     return [(host.machine, host.site) for host in loaded.config.nodes]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "expected"),
     [
@@ -125,6 +126,7 @@ def test_only_binding_rules_become_limits(read, spec, expected):
     assert (limits(loaded), notes(loaded)) == (expected, set())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "spec",
     [
@@ -150,6 +152,7 @@ def test_the_needed_domains_are_a_condition_unless_nodes_are_given(read, spec, n
     assert not read(*workload(**spec), *nodes("abc")).config.conditions
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "zones", "expected", "doubts"),
     [
@@ -188,6 +191,7 @@ def test_node_name_overrides_anti_affinity(read):
     assert places(read(*workload(nodeName="w1", **apart()), *nodes("ab"))) == [("w1", "b")] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "key"),
     [
@@ -206,6 +210,7 @@ def test_an_unknown_setting_is_reported(read, spec, key):
     assert key in setting.reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("volume", "volatile", "doubts"),
     [
@@ -236,6 +241,7 @@ def test_a_bound_volume_pins_its_pod(read):
     assert places(loaded) == [("w1", "b"), (None, None), (None, None)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "expected"),
     [
@@ -319,6 +325,7 @@ def test_patroni_reaches_etcd_through_a_service(read):
     assert not loaded.config.unmodelled
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", [yaml.safe_dump, json.dumps, lambda d: json.dumps(d, indent="\t")])
 def test_a_dump_places_its_pods(read, form):
     loaded = read(files={"dump": form(dump(2))})
@@ -590,6 +597,7 @@ def test_no_output_has_a_secret(tmp_path, monkeypatch):
         assert ENCODED.encode() not in output
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "form", ["{}", "*{}", "'{}", "{{{{ {} }}}}", "[{}]", "!{} a", "a: {}", "\x01{}"]
 )

@@ -82,6 +82,7 @@ def test_a_policy_selects_pods_by_their_inherited_labels(load, inherited):
     assert ("network-policy" in note_ids(loaded)) == (inherited == "tier")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["ReadWriteOnce", "ReadWriteMany"])
 def test_an_additional_claim_must_be_shareable(load, mode):
     claim, used = (
@@ -95,6 +96,7 @@ def test_an_additional_claim_must_be_shareable(load, mode):
         assert ("blocked-start" in note_ids(load(files(cluster, claim)))) == mode.endswith("Once")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["/primary", "/liveness"])
 def test_a_liveness_probe_must_accept_every_role(load, path):
     service, pods = yaml.safe_load_all(patroni_manifest())
@@ -123,6 +125,7 @@ def test_zalandos_configuration_applies(load, preferred, expected):
     assert "default configuration" not in conditions(loaded)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("make", [zalando, crunchy])
 @pytest.mark.parametrize("field", ["novelty", "standby"])
 def test_an_unmodelled_field_is_unknown(load, make, field):
@@ -152,6 +155,7 @@ def test_crunchys_lease_overrides_ttl(load, running):
     assert (loaded.config.dynamic.ttl, len(loaded.config.nodes), unknown(loaded)) == (45, 2, "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("key", UNSUPPORTED)
 def test_other_operators_are_refused_by_name(load, key):
     with pytest.raises(InputError, match=f"{UNSUPPORTED[key].name}.*kubectl"):
@@ -190,6 +194,7 @@ def bitnami(line):
     return chart(commands, [START, "/opt/bitnami/redis-sentinel/mounted-etc"], data)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("make", [redis_ha, bitnami])
 @pytest.mark.parametrize("line", ["", "rm -r /data", "sed -i s/3/1/ x.conf", "echo x > y"])
 def test_a_charts_script_is_trusted_only_without_added_commands(load, make, line):

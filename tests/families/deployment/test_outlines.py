@@ -97,6 +97,7 @@ def generated(count, line=""):
     return "services:\n" + "".join(f"  e{n}:\n{service}    {line}\n" for n in range(count))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["network_mode: host", "networks: [outer]"])
 def test_several_members_on_an_outside_network_are_counted(load, line):
     networks = "networks: {outer: {external: true}}\n"
@@ -238,6 +239,7 @@ postgresql:
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "is_counted"),
     [("reader", True), ("watch-patroni", True), ("patroni3", False), ("db-b", False)],

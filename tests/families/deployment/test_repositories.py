@@ -74,6 +74,7 @@ def test_other_firewall_commands_prevent_proofs(load, line):
     assert "not-read" in notes(load(SENTINEL | {"firewall": OPEN_PORTS + line}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("claim", "expected"),
     [

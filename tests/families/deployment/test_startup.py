@@ -13,6 +13,8 @@ from tests.families.databases.inputs import (
 )
 from tests.families.databases.test_patroni_settings import EXAMPLE, RULE, SECRET, changed
 
+pytestmark = pytest.mark.slow
+
 
 def patroni(line):
     return added(EXAMPLE, f"  {line}", "db2/patroni.yml")

@@ -28,6 +28,7 @@ def dependency(value):
     return {"compose.yaml": f"services:\n  web: {{image: nginx}}\n  etcd: {member}\n"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("make", "good", "bad"),
     [

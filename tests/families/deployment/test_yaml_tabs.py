@@ -29,6 +29,7 @@ def test_a_tab_is_no_indentation():
         from_yaml("section:\n\tkey: one", "a.yml", allows_tabs=True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "line"),
     [

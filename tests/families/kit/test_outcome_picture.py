@@ -22,6 +22,7 @@ def headline_of(monkeypatch):
     return lambda outcome: outcome.picture() and headlines[-1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "steps", "title", "why"),
     [
@@ -48,6 +49,7 @@ def test_a_harmless_outcome_shows_later_conditions_and_worse_outcomes(headline_o
     assert "the switch works" not in " ".join(headline_of(answer.outcomes[0]).notes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("cluster", "step", "risks_writes"),
     [

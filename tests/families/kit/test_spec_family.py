@@ -116,6 +116,7 @@ def test_sites_risks_steps_and_acceptances_of_a_supplement_are_asked():
         assert all(outcome.running for outcome in answer.outcomes) == is_served
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("without_fixes")
 def test_a_master_that_is_cut_off_does_not_count_as_surviving(golden):
     write("pair.ministore", "node ash\nnode elm\n")
@@ -172,6 +173,7 @@ def test_what_if_is_unknown_for_a_cluster_that_may_never_settle(page, monkeypatc
     assert verdicts["survives-crash(1)"] != "proved"
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("without_fixes")
 def test_all_nodes_can_be_cut_off():
     write("with.toml", "survives.isolation = 3\n")

@@ -40,6 +40,7 @@ def ping(parameters, rule):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("device", "wrong", "right", "reason"),
     [
@@ -103,6 +104,7 @@ def test_a_rule_that_holds_at_the_highest_ping_score_bans(load, parameters, rule
     assert not limits(loaded, BACK)[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("parameters", "rule", "reason"),
     [
@@ -152,6 +154,7 @@ def test_a_mistyped_password_is_not_shown(load, mistake):
     assert "SECRET" not in shown
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(12))
 def test_writing_out_defaults_changes_nothing(load, seed):
     version = [(1, 1, 23), (2, 0, 5), (2, 1, 5), (3, 0, 1)][seed % 4]
@@ -177,6 +180,7 @@ def test_writing_out_defaults_changes_nothing(load, seed):
     assert read(0.6) == read(0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", DEFAULTS)
 def test_writing_out_the_default_of_an_agent_changes_nothing(load, name):
     def read(device):

@@ -22,6 +22,7 @@ PROMOTABLE = "clone dbs db meta promotable=true"
 AFTER_PROMOTION = f"{PROMOTABLE}; order o Mandatory: dbs:promote vip:start"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "is_stray"),
     [

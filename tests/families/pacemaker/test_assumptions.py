@@ -80,6 +80,7 @@ def test_a_comparison_that_cannot_be_evaluated_is_unknown(kind, actual):
     assert "comparison of os" in claim_of(config, BACK).doubt
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("values", "expected"),
     [((9, 0), "matches in the status, bans app from b"), ((9, 9), ""), ((9, 9, 0), "")],
@@ -90,6 +91,7 @@ def test_a_rule_that_holds_in_the_status_bans_the_node(values, expected):
     assert_cause(config, BACK, expected)
 
 
+@pytest.mark.slow
 def test_a_ban_that_may_end_does_not_prove_that_a_resource_runs_once():
     config, _ = xml(less("pingd", 1), transient=[{"pingd": 9}, {"pingd": 0}])
     assert_cause(replace(config, stonith_enabled=False), TWICE, "Both sides are quorate")
@@ -100,6 +102,7 @@ def test_a_rule_about_roles_that_holds_in_the_status_is_a_condition_with_the_nod
     golden(claim_of(config, BACK).provided.what)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("score", "expected"), [("-INFINITY", "score on b"), (5, "")])
 def test_a_replica_with_a_negative_promotion_score_does_not_take_over(score, expected):
     app = '<master id="app"><primitive id="db" class="ocf" type="Stateful"/></master>'
@@ -168,6 +171,7 @@ def test_a_cloned_mount_of_nfs_needs_no_fencing():
     assert BACK not in [claim.title for claim in claims_of(config)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("role", "expected"), [("Unpromoted", "it needs mirror"), ("Started", "")])
 def test_a_start_after_a_demotion_needs_a_clone_that_can_be_promoted(role, expected):
     mirror = f"clone mirror other meta promotable=true target-role={role}"
@@ -202,6 +206,7 @@ def test_an_unknown_option_hides_no_fence_race_and_no_node_without_a_device():
     assert_cause(config, BACK, "no device can fence c")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [
@@ -216,6 +221,7 @@ def test_a_setting_that_is_not_modelled_hides_no_ban(line):
     assert claim_of(config, BACK).doubt
 
 
+@pytest.mark.slow
 def test_a_bundle_hides_no_ban_of_what_depends_on_it():
     lines = (PDU, APP, OTHER, "bundle box docker image=i primitive other", "order o box app")
     assert_cause(cluster("ab", *lines, "location l app -inf: b"), BACK, "bans app from b")

@@ -18,6 +18,8 @@ from tests.families.pacemaker.test_claims import (
     cluster,
 )
 
+pytestmark = pytest.mark.slow
+
 MOVES = "moves-after-failure of app"
 
 
@@ -33,7 +35,6 @@ def machines(*names, meta=""):
 FOUR = machines("app", "p", "q", "r")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("config", "expected"),
     [
@@ -60,7 +61,6 @@ def unique(nodes, meta, *lines):
     return cluster(nodes, PDU, OTHER, f"clone app other meta globally-unique=true {meta}", *lines)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("config", "expected"),
     [
@@ -89,7 +89,6 @@ FOLLOWS = (OTHER, "colocation near inf: app other")
 PINNED = ("primitive p Dummy", "colocation too inf: p other", "location l p -inf: b")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("config", "expected"),
     [

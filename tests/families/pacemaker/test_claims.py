@@ -331,6 +331,7 @@ def test_the_first_edit_repairs_the_claim_and_can_be_undone(config, title):
     assert Pacemaker().dump(config) != Pacemaker().dump(edit.config)
 
 
+@pytest.mark.slow
 def test_two_nodes_without_fencing_are_offered_fencing_devices_and_a_delay_as_one_edit():
     *_, edit = edits_of(cluster("ab", APP, "property stonith-enabled=false"))
     assert [cause(edit.config, title) for title in (TWICE, BACK, SPLIT)] == ["", "", ""]
@@ -344,12 +345,14 @@ def test_isolation_beside_an_sbd_disk_names_its_assumption(golden):
     assert not claim_of(cluster("abc", DISK, APP), isolation).assuming
 
 
+@pytest.mark.slow
 def test_a_second_device_without_the_delay_does_not_count_as_a_random_delay():
     delayed = f"{PDU} pcmk_delay_base=a:9s"
     assert not cause(cluster("ab", delayed, APP), SPLIT)
     assert "no delay decides the race" in cause(cluster("ab", delayed, DISK, APP), SPLIT)
 
 
+@pytest.mark.slow
 def test_a_random_delay_does_not_decide_a_race_if_the_fencer_can_avoid_it():
     lines = (f"{PDU} pcmk_delay_max=15", APP)
     assert "no delay decides the race" in cause(cluster("ab", *lines, DISK), SPLIT)
@@ -364,6 +367,7 @@ def test_a_random_delay_does_not_decide_a_race_if_the_fencer_can_avoid_it():
         assert claim_of(config, SPLIT).provided.is_chance
 
 
+@pytest.mark.slow
 def test_delays_that_are_certain_to_be_equal_do_not_decide_a_race():
     capped = f"{PDU} pcmk_delay_base=a:10s pcmk_delay_max=10"
     second = f"{DISK} pcmk_host_list=b pcmk_delay_base=10"
@@ -432,6 +436,7 @@ def test_resources_that_differ_only_in_names_share_one_system():
     assert len({claim.scenario.symmetry_class(claim) for claim in claims}) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("config", "title"), [(RACE, TWICE), (RACE, SPLIT), (EARLY, BACK), (EARLY, STARTS)]
 )
@@ -462,6 +467,7 @@ def test_python_accepts_the_runs_of_the_model_and_no_others():
     assert first_too_early(config, [promote, fence, mount]) == promote
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "lines", "step", "fates"),
     [
@@ -527,12 +533,14 @@ def star(count, *more):
     return cluster("ab", PDU, APP, *lines, *more)
 
 
+@pytest.mark.slow
 def test_200_ordered_resources_are_proved_acyclic_with_one_task_for_each_depth():
     config = star(200)
     assert claim_of(config, "acyclic").scenario.problem.sizes == {"Task": ["t1", "t0"]}
     assert_cause(config, "acyclic", "")
 
 
+@pytest.mark.slow
 def test_a_loop_among_many_ordered_resources_is_named():
     assert_cause(star(110, "order back Mandatory: r7 app"), "acyclic", "through back and o7")
 

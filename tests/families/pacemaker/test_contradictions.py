@@ -40,6 +40,7 @@ def why_not_proved(loaded, name="comes-back-after-crash"):
     return family.why_unknown(config, claim) or claim.doubt
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "is_whole"),
     [
@@ -65,6 +66,7 @@ def test_a_filter_counts_if_it_was_copied_without_its_prompt(load):
     assert not why_not_proved(load(f"crm configure show\n{CRM}"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mark", ["...", "[...]", "\u2026", "(...)", "# ...", "[snip]", "--More--"])
 @pytest.mark.parametrize(
     "text",
@@ -87,6 +89,7 @@ def test_xml_that_is_broken_within_a_name_is_refused(load):
         load(XML.format(ban.format("e\nlm")))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "commands",
     [
@@ -114,6 +117,7 @@ def test_a_change_that_the_configuration_does_not_show(load, commands, prompt):
     assert "did not read" in why_not_proved(load(terminal(*commands, prompt=prompt)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "status",
     [
@@ -147,6 +151,7 @@ def test_a_change_that_the_configuration_shows_and_a_healthy_state(load, command
     assert not why_not_proved(load(terminal(*commands)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "output", "is_whole"),
     [
@@ -277,6 +282,7 @@ def devices(agent, *parameters):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("agent", "one", "same", "other"),
     [
@@ -329,6 +335,7 @@ def test_a_watchdog_that_is_none(load, device, is_known):
     assert bool(why_not_proved(loaded, "no-dual-activity")) != is_known
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "condition"),
     [
@@ -369,6 +376,7 @@ def test_a_status_whose_lines_are_broken_or_lack_their_heading(load, status):
     assert "cannot read a line" in why_not_proved(load(CRM, status))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [

@@ -59,6 +59,7 @@ BOARDS = each("fence_ipmilan", "ip=192.0.2.{number} pcmk_host_list={node}")
 MAP = "pcmk_host_map='a:1;b:2;c:3'"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -101,6 +102,7 @@ def test_usual_designs_fence_every_node_without_doubt(lines):
     assert claim_of(config, TWICE).provided is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "nodes"),
     [
@@ -129,6 +131,7 @@ def test_two_nodes_with_fixed_plugs_and_bans_from_their_own_node_are_sound():
     assert (doubts_of(config), unreliable(config), unfenced(config)) == ([], "", "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "concerns", "reason"),
     [
@@ -235,6 +238,7 @@ def test_a_node_is_not_fenced_if_its_level_fails_or_times_out(lines, nodes):
     assert unfenced(config) == nodes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("number", "is_doubtful"),
     [
@@ -340,6 +344,7 @@ def test_a_message_on_the_disk_stops_a_node_only_if_sbd_acts_on_it(file, line, n
     assert unreliable(with_sbd(file, line, device("f", "fence_sbd", "devices=/dev/sdb"))) == nodes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("more", "reason"),
     [

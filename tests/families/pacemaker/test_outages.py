@@ -6,7 +6,7 @@ import quorate
 from quorate.checker.selection import Selection, solve
 from quorate.families.pacemaker.claims import claims_of
 
-pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 SITE, RISK = "comes-back-after-site", "comes-back-after-risk(Rack)"
 LINK = "comes-back-after-link(East - West)"
@@ -59,7 +59,6 @@ def test_one_site_can_be_accepted(tmp_path, site, mark):
     assert [r.mark.value for r in results if r.counterexample] == [mark]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", [SITE, PARTITION])
 def test_a_proof_has_a_condition_a_certificate_a_mutant_and_a_cover(tmp_path, name):
     paths = files(tmp_path, "de", "survives.partition = 1")
@@ -105,7 +104,6 @@ def test_a_required_partition_must_leave_a_node_for_the_resource(tmp_path, banne
         assert result.run.outline.conclusion[0].startswith('After "partition a,b,c d,e", db can')
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("banned", "mark"), [("cd", "fail"), ("d", "pass")])
 def test_either_half_may_keep_the_qdevice(tmp_path, banned, mark):
     device = "pcs quorum device add model net host=192.0.2.9 algorithm=ffsplit"

@@ -99,6 +99,7 @@ def reasons(config):
     return " ".join(setting.reason for setting in config.unmodelled)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("width", range(40, 100, 3))
 def test_pcs_config_as_a_terminal_wraps_it(width):
     def wrapped(line):
@@ -110,6 +111,7 @@ def test_pcs_config_as_a_terminal_wraps_it(width):
     assert read_cib(f"{text}\nLocation Constraints:{rest}", "pcs")[0] == read_cib(PCS, "pcs")[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [PCS, CRM, (DATA / "shop.xml").read_text(encoding="utf-8")])
 @pytest.mark.parametrize("margin", ["    ", "\t", "\u00a0\u00a0"])
 def test_a_copy_from_a_page_with_all_lines_indented_but_the_first(load, text, margin):
@@ -139,6 +141,7 @@ def test_a_status_above_the_configuration_needs_no_prompt(load):
     assert not config.unmodelled
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "reason"),
     [
@@ -198,6 +201,7 @@ def test_the_command_of_a_missing_part_is_named(load, missing):
     assert f"the output of {missing} is missing" in reasons(config)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "nodes",
     [

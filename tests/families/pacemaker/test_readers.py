@@ -115,6 +115,7 @@ PASTED = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pasted", PASTED)
 @pytest.mark.parametrize("form", FORMS, ids=lambda path: path.name)
 def test_every_form_gives_the_same_cluster_without_its_password(tmp_path, form, pasted):

@@ -97,6 +97,7 @@ def test_a_run_that_cannot_be_played_is_refused(tmp_path, text, claim, reason):
     assert reason in refusal(line_about(tmp_path, text, claim))
 
 
+@pytest.mark.slow
 def test_the_cib_has_no_agent_name_or_address_of_the_user(tmp_path, monkeypatch):
     text = (
         "node 1: secret1\nnode 2: secret2\nprimitive secret ocf:secret:secret\n"

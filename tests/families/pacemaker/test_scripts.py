@@ -45,6 +45,7 @@ def read(tmp_path):
     return config
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [
@@ -85,6 +86,7 @@ def test_a_session_is_read_without_its_prose_and_output(read, prompt):
     assert read(text, "guide.txt") == read(BASE + BAN)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [

@@ -58,6 +58,7 @@ def test_a_longer_watchdog_timeout_is_advised_with_the_timers_that_depend_on_it(
     assert {note.id for note in after.notes} <= {note.id for note in before.notes}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("delays", "priority_delay", "priority", "ids", "is_chance"),
     [

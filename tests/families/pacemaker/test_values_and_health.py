@@ -28,6 +28,7 @@ def load(folder, *lines, **files):
     return quorate.load(folder)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "good", "bad"),
     [
@@ -47,6 +48,7 @@ def test_a_rejected_line_is_a_defect(tmp_path, line, good, bad):
     assert [note.place.line for note in load(tmp_path, line % bad, APP).defects] == [3]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "bad", "used"),
     [
@@ -71,6 +73,7 @@ def test_an_sbd_that_cannot_start_is_a_defect_only_if_it_is_used(tmp_path, line)
     assert not load(tmp_path, APP, DELAYED, sbd=sbd).defects
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "note_id"),
     [
@@ -95,6 +98,7 @@ def test_a_status_must_show_health(tmp_path, old, new, note_id):
     assert [doubt.note.id for doubt in loaded.doubts if doubt.prevents_proof] == note_id.split()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("colocation", ["", "colocation c inf: ip copies"])
 def test_an_address_without_a_colocation_may_stay_with_a_failed_service(tmp_path, colocation):
     service = f"{APP} op monitor interval=9", "clone copies app", "primitive ip IPaddr2"
@@ -108,6 +112,7 @@ def test_a_continued_statement_is_reported_at_the_line_of_the_value(tmp_path):
     assert [note.place.line for note in loaded.defects] == [4, 5]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("prompt", ["", "[root@a ~]# pcs status\n"])
 @pytest.mark.parametrize(
     "message",
@@ -169,6 +174,7 @@ def test_raising_a_timeout_above_msgwait_adds_no_condition(tmp_path):
     assert conditions[0] == conditions[1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "good", "bad"),
     [
@@ -188,6 +194,7 @@ def test_a_value_that_only_pcs_refuses_is_a_doubt(tmp_path, command, good, bad):
         assert [n.place.line for n in notes if n.id in {"pcs-may-refuse", "not-modelled"}] == lines
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "files", "may_tie"),
     [

@@ -7,7 +7,7 @@ from quorate.checker.results import Mark
 from tests.families.corosync.editing import conf
 from tests.families.pacemaker.test_claims import text
 
-pytestmark = pytest.mark.usefixtures("without_fixes", "asked_once")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("without_fixes", "asked_once")]
 
 ADDRESS = "primitive ip IPaddr2 params ip=192.0.2.50 op monitor interval=30s"
 # Clusters from Scratch, Configuration Recap. The guide leaves the fence agent open.
@@ -88,7 +88,6 @@ def report_on(folder, lines, sbd="", totem="", nodes=2):
     return quorate.check(folder).clusters[0].report
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SETUPS)
 def test_a_reference_setup_passes_quietly(tmp_path, name):
     report = report_on(tmp_path, **SETUPS[name])

@@ -31,6 +31,7 @@ def cluster(path, lines, nodes=2, settings="", attributes="", **files):
     return load(path, {name: text for name, text in files.items() if text}, settings)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "more", "expected"),
     [
@@ -67,6 +68,7 @@ def proc_drbd(protocol):
     return {"drbd.txt": f"root@n1:~# cat /proc/drbd\n 0: {state}\n"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "more", "expected"),
     [
@@ -98,6 +100,7 @@ def test_the_data_after_a_crash(tmp_path, lines, more, expected):
     assert loss(cluster(tmp_path, f"{POWER}\n{lines}", **more), "crash n1") == expected
 
 
+@pytest.mark.slow
 def test_a_site_may_hold_the_fence_device_and_the_storage(tmp_path):
     loaded = cluster(tmp_path, f"{POWER}\n{VOLUME}", 3, SITES)
     site = required(loaded)["lose-site s1"]
@@ -123,6 +126,7 @@ def test_an_operation_timeout_in_the_wrong_unit(tmp_path, timeout, count):
     assert len(unusual(cluster(tmp_path, lines))) == count
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new"),
     [

@@ -37,6 +37,7 @@ def left(answer):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "lines", "step", "expected"),
     [
@@ -83,6 +84,7 @@ def test_a_device_that_may_switch_another_machine_leaves_a_crash_unknown(load):
     assert left(what_if(loaded, ["shutdown a"], now=False)) == ["bc/"]
 
 
+@pytest.mark.slow
 def test_32_nodes_are_followed_unless_many_can_fence_each_other(load):
     names = [f"n{number}" for number in range(32)]
     step = f"split {','.join(names[:15])} {','.join(names[15:])}"
@@ -136,6 +138,7 @@ def test_a_takeover_that_need_not_wait_for_the_old_node_may_run_twice(load, line
     assert fates(loaded, "crash a")[db.name].runs
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("watchdog", "runs"), [(5, True), (10, None)])
 def test_a_reset_may_come_after_the_takeover(load, watchdog, runs):
     loaded = load("abc", DB, DISKLESS)
@@ -187,6 +190,7 @@ def in_sites(loaded):
     return replace(loaded, config=replace(loaded.config, corosync=cluster))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("steps", "fate"),
     [
@@ -203,6 +207,7 @@ def test_a_fence_device_may_share_the_fate_of_its_site(load, steps, fate):
     assert left(what_if(in_sites(load("abc", *BOARDS, disk)), steps, now=False)) == ["ab/c"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("step", "expected"),
     [("crash c", "ab/c"), ("isolate c", "ab/c"), ("split a", "bc/a"), ("lose-site N", "/")],
@@ -211,6 +216,7 @@ def test_other_faults_need_no_device_in_a_lost_site(load, step, expected):
     assert left(what_if(in_sites(load("abc", *BOARDS)), [step], now=False)) == [expected]
 
 
+@pytest.mark.slow
 def test_availability_tells_a_lost_site_from_the_crash_of_its_nodes(load):
     loaded = in_sites(load("abc", *BOARDS))
     known, unknown = availability(loaded, loaded.config.corosync).tables[1:3]
@@ -223,6 +229,7 @@ def app_runs(loaded, *steps):
     return {s.runs for outcome in answer.outcomes for s in outcome.services if s.name == "app"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", ["shutdown a", "stop a", "reboot a"])
 @pytest.mark.parametrize("value", ["true", "removed"])
 def test_a_shutdown_lock_leaves_planned_stops_unknown(load, step, value):
@@ -239,6 +246,7 @@ def test_a_node_that_is_down_now_may_hold_a_shutdown_lock(load):
     assert "shutdown-lock" in what_if(loaded, [], now=True).reason
 
 
+@pytest.mark.slow
 def test_only_a_monitor_notices_a_failure(load):
     for monitor, runs in (("op monitor interval=10", True), ("", False)):
         answer = what_if(load("abc", PDU, f"primitive db Dummy {monitor}"), ["fail db"], now=False)
@@ -248,6 +256,7 @@ def test_only_a_monitor_notices_a_failure(load):
 NOT_FOR_C = f"{PDU} params pcmk_host_list=a,b"
 
 
+@pytest.mark.slow
 def test_a_shutdown_that_nobody_hears_leaves_a_node_unclean(load):
     loaded = load("abc", NOT_FOR_C)
     (outcome,) = what_if(loaded, ["isolate c", "shutdown c"], now=False).outcomes
@@ -262,6 +271,7 @@ def test_an_unclean_node_does_not_disturb_what_can_only_run_on_another(load):
     assert app_runs(load("abc", NOT_FOR_C), "crash c") == {None}
 
 
+@pytest.mark.slow
 def test_nodes_that_may_have_fenced_themselves_are_not_counted_on(load, golden):
     steps = ["crash a,b", "start a"]
     assert app_runs(load("abc", PDU), *steps) == {True}

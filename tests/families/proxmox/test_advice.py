@@ -6,10 +6,9 @@ import quorate
 from quorate.families.proxmox.advice import edits
 from tests.cli import running
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 
-@pytest.mark.slow
 def test_three_guests_that_three_rules_tie_to_a_node_get_a_change_each(tmp_path):
     running.quorate("init", "corosync-three-nodes", "-o", "corosync.conf", cwd=tmp_path)
     first, *_ = quorate.load(tmp_path / "corosync.conf").config.names

@@ -111,6 +111,7 @@ def follow(files, step):
             files["corosync.conf"] = text.replace("127.0.", "10.0.")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("decision", "changes"), CASES, ids=[case[0] for case in CASES])
 def test_edited_files_are_the_proved_cluster_and_have_no_new_warning(tmp_path, decision, changes):
     files = BASE | changes

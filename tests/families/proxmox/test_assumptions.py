@@ -194,6 +194,7 @@ ORDINARY = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("disks", ["nas:200/vm-200", "zfs:vm-200", "vms:vm-200", "lun:vm-200"])
 def test_windows_and_a_container_on_ordinary_storages_are_decided(tmp_path, disks):
     assert not doubts(tmp_path, ORDINARY | {VM: WINDOWS.format(disks)})

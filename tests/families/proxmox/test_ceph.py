@@ -10,6 +10,8 @@ from quorate.families.proxmox.config import Pool, Zone
 from quorate.families.proxmox.what_if.simulation import Simulator
 from tests.families.proxmox.folders import corosync_conf, read
 
+pytestmark = pytest.mark.slow
+
 EAST, WEST = ("e1", "e2", "e3"), ("w1", "w2")
 NODES = (*EAST, *WEST, "x1", "x2")
 

@@ -233,6 +233,7 @@ def test_an_unmodelled_setting_touches_only_its_guests_and_claims():
     assert [c.title for c in guest_claims(whole) if Proxmox().why_unknown(whole, c)] == [BACK]
 
 
+@pytest.mark.slow
 def test_a_stored_scenario_has_only_its_guests_and_gives_the_same_claim():
     guests = [vm(number, "abc"[number % 3]) for number in range(1, 40)]
     whole, family = config(3, *guests, apart(1, 2), prefers(1, 7, strict=True, b=0, c=0)), Proxmox()
@@ -282,6 +283,7 @@ def test_advice_replaces_the_qdevice_of_two_ceph_nodes_by_a_third():
     assert ending(edit.config, BACK) == "PROVED"
 
 
+@pytest.mark.slow
 def test_a_guest_without_quorum_is_told_with_the_armed_node_that_resets_itself(golden):
     claim = claim_of(config(2, vm(1, "a"), vm(2, "b")), BACK)
     model = claim.scenario.model()

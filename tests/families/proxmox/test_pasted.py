@@ -62,6 +62,7 @@ def pasted(tmp_path, text):
     return load(write(tmp_path, {"paste.txt": text}, {}) / "paste.txt")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [
@@ -81,6 +82,7 @@ def test_a_terminal_with_all_commands_is_the_cluster_of_the_folder(tmp_path, tex
     assert pasted(tmp_path, text).config == folder.config
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "remedy"),
     [
@@ -247,6 +249,7 @@ TWINS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("changes", "twin", "phrase"), TWINS.values(), ids=TWINS)
 def test_a_half_read_terminal_is_unknown_and_its_twin_not(tmp_path, changes, twin, phrase):
     assert not unknown(pasted(tmp_path, terminal(twin)))

@@ -52,6 +52,7 @@ def test_a_plain_folder_is_read_without_notes(tmp_path):
     assert loaded.config.places["vm:201"].line == 4
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "convert",
     [
@@ -221,6 +222,7 @@ def together(name, guests):
     return rule("resource", name, guests, "affinity positive")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "phrase"),
     [
@@ -244,6 +246,7 @@ def test_a_setting_of_the_manager_is_unmodelled_for_all_guests(tmp_path, changes
     assert phrase in setting.reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("section", "shared", "nodes"),
     [
@@ -289,6 +292,7 @@ def test_only_jobs_that_run_make_replicas(tmp_path):
     assert sorted(note.place.line for note in loaded.notes) == [5, 13, 16, 20]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "states", "lines"),
     [
@@ -329,6 +333,7 @@ def test_groups_and_rules_are_read_side_by_side(tmp_path):
     assert sorted(note.place.line for note in loaded.notes) == [5, 10]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rules", "dropped"),
     [
@@ -365,6 +370,7 @@ def test_a_rule_counts_again_when_the_conflicting_one_is_removed(tmp_path, golde
     assert not with_dropped(replace(config, resource_rules=())).node_rules[0].dropped
 
 
+@pytest.mark.slow
 def test_the_policy_and_the_status_of_the_manager_are_read(tmp_path):
     status = (
         '{"master_node": "oak", "node_request": {"oak": {}, "yew": {"maintenance": 1}},'
@@ -381,6 +387,7 @@ def test_the_policy_and_the_status_of_the_manager_are_read(tmp_path):
     assert [note.place.key for note in loaded.notes] == ["ha"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "where", "phrase"),
     [
@@ -404,6 +411,7 @@ def test_unusable_files_are_refused_with_their_place(tmp_path, changes, where, p
     assert error.value.where.endswith(where)
 
 
+@pytest.mark.slow
 def test_thousands_of_skipped_lines_give_few_notes(tmp_path):
     assert len(read(tmp_path, {"ha/groups.cfg": "junk\n" * 5000}).notes) == 21
 
@@ -423,6 +431,7 @@ def test_named_files_stand_for_their_folders(tmp_path):
     assert {NoteKind.NOW, NoteKind.DEFAULTED} <= {note.kind for note in loaded.notes}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pattern", ["*", "**/*"])
 def test_a_wildcard_over_the_folder_is_one_cluster(tmp_path, pattern):
     paths = sorted(write(tmp_path, SECRETS).glob(pattern))
@@ -523,6 +532,7 @@ def test_a_supplement_gives_the_nodes_sites(tmp_path):
     assert load(write(tmp_path / "pve"), supplement).config.cluster.nodes_in("east") == set(NODES)
 
 
+@pytest.mark.slow
 def test_an_audit_finds_one_cluster_and_notices_a_guest_that_moved(tmp_path):
     folder = write(tmp_path / "pve", {**SECRETS, "priv/corosync.conf": corosync_conf()})
 
@@ -582,6 +592,7 @@ def with_cephfs(servers, monitors=NODES, **more):
     return on_storage("cephfs: extra\n\tfs-name iso", **{"ceph.conf": "\n".join(sections)}) | more
 
 
+@pytest.mark.slow
 def test_cephfs_is_a_pool_if_every_majority_of_monitors_has_a_metadata_server(tmp_path):
     loaded = read(tmp_path, with_cephfs(["oak", "second]\nhost = yew\n[client"]))
     assert (loaded.config.storage["extra"].pool, loaded.config.unmodelled) == (Pool(3, 2), ())
@@ -591,6 +602,7 @@ def test_cephfs_is_a_pool_if_every_majority_of_monitors_has_a_metadata_server(tm
     assert read(tmp_path, with_cephfs(NODES, **pools)).config.storage["extra"].pool == Pool(2, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "files",
     [
@@ -605,6 +617,7 @@ def test_cephfs_that_may_lack_a_metadata_server_is_not_modelled(tmp_path, files)
     assert (setting.guests, "only one CephFS" in setting.reason) == (("vm:200",), True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "named"),
     [
@@ -621,6 +634,7 @@ def test_a_local_file_that_is_no_disk_is_named_with_its_line(tmp_path, line, nam
     assert warned == ([f"200.conf:3: vm:200 needs {named}"] if named else [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "allowed", "dropped"),
     [
@@ -636,6 +650,7 @@ def test_a_negative_node_rule_has_all_other_nodes(tmp_path, nodes, allowed, drop
     assert (dropped in read_rule.dropped, bool(read_rule.dropped)) == (True, bool(dropped))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("scheduler", "moved"), [("static", ["vm:201"]), ("basic", [])])
 def test_guests_are_rebalanced_by_a_scheduler_that_knows_the_load(tmp_path, scheduler, moved):
     changes = {
@@ -645,6 +660,7 @@ def test_guests_are_rebalanced_by_a_scheduler_that_knows_the_load(tmp_path, sche
     assert [g.id for g in read(tmp_path, changes).config.guests if g.rebalanced] == moved
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("host", "node"), [("10.0.0.7", "yew"), ("203.0.113.2", "pine"), ("10.0.0.70", None)]
 )

@@ -12,6 +12,8 @@ from quorate.families.proxmox.model import Rules
 from tests.families.corosync.test_defaults import limits
 from tests.families.proxmox.folders import FILES, NODES, STORAGE, as_read, exported, read, write
 
+pytestmark = pytest.mark.slow
+
 VM = "nodes/oak/qemu-server/200.conf"
 BACK = "comes-back-after-crash of vm:200"
 ON_VNET = {VM: FILES[VM] + "net0: virtio=02:00:00:00:00:01,bridge=lan\n"}

@@ -38,6 +38,7 @@ def test_healthy_statuses_allow_the_proof(tmp_path):
     assert not obstacle(tmp_path, {})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "good", "bad"),
     [

@@ -33,6 +33,7 @@ def test_valid_values_get_no_note(tmp_path):
     assert not as_read(write(tmp_path, HEALTHY)).notes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("file", "good", "bad", "ids"),
     [

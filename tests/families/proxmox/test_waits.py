@@ -36,6 +36,7 @@ def test_the_wait(step, more, expected):
     assert span(loaded(vm(1, "a"), **more), step) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("storage", "more", "step", "expected"),
     [

@@ -133,6 +133,7 @@ def test_an_impossible_step_is_refused(steps, reason):
         answer(config(3, ONE), steps)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", ["shutdown a", "reboot a"])
 def test_a_shutdown_in_maintenance_mode_says_that_it_waits(step):
     for guest in (TIED, ONE):
@@ -140,6 +141,7 @@ def test_a_shutdown_in_maintenance_mode_says_that_it_waits(step):
         assert {"shutdown of a waits" in o.summary for o in outcomes} == {guest is TIED}
 
 
+@pytest.mark.slow
 def test_a_shutdown_that_waits_is_not_forgotten():
     pinned = config(4, ONE, prefers(1, strict=True, a=0, b=0))
     steps = "maintenance b; maintenance a; shutdown a"

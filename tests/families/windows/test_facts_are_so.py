@@ -18,6 +18,8 @@ from quorate.families.windows.membership.explanation.violations import Violation
 from tests.families.windows.runs import names, recorded, stored
 from tests.sweeping import one_in
 
+pytestmark = pytest.mark.slow
+
 ACTIVE = {"online", "online pending", "offline pending"}
 OF_CLUSTER = [name for name in names() if "-of-" not in name.partition("--")[0]]
 OF_GROUPS = [name for name, data in stored().items() if "conditions" in data]
@@ -347,7 +349,6 @@ def is_so_there(kind: OfGroup, s: Seen) -> bool:  # noqa: PLR0915 - a table, kin
             return set(nodes) <= s.free
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", one_in(3, OF_GROUPS))
 def test_what_is_said_of_groups_is_so(name: str) -> None:
     explanation = recorded(name)
@@ -462,7 +463,6 @@ def test_what_is_said_of_clusters_is_so(name: str) -> None:
     assert cluster_is_so(OfCluster(fact["fact"]), explanation, fact), fact
 
 
-@pytest.mark.slow
 def test_every_promise_of_the_catalogue_is_in_the_gallery() -> None:
     """So the facts about each of them are checked above."""
     from quorate.families.windows.groups.explanation.violations import Violation as Groups  # noqa: PLC0415
@@ -480,7 +480,6 @@ def test_every_promise_of_the_catalogue_is_in_the_gallery() -> None:
     assert {*Groups, *OfCluster} - shown == exact
 
 
-@pytest.mark.slow
 def test_what_is_said_of_another_node_is_not_so() -> None:
     """The checks above can fail: most facts about a node are false of any other."""
     noticed, asked = 0, 0

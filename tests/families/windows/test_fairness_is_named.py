@@ -18,6 +18,8 @@ from quorate.families.windows.config import (
 )
 from quorate.system import Ceases, LeadsTo
 
+pytestmark = pytest.mark.slow
+
 ADDRESS = Resource("ip", ResourceKind.ADDRESS)
 GROUP = Group("G", (ADDRESS,), preferred_owners=("A",))
 

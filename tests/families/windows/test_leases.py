@@ -110,6 +110,7 @@ def test_a_lease_that_no_heartbeats_cover_has_to_be_lowered():
     assert lease_of(read).remedy == "lower LeaseTimeout"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "claim", "verdict", "exit_code"),
     [

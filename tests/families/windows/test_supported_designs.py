@@ -104,12 +104,14 @@ def test_verdicts(tmp_path, case):
     assert (report.clusters[0].results[0].verdict, report.exit_code) == (verdict, exit_code)
 
 
+@pytest.mark.slow
 def test_a_service_does_not_share_the_proof_of_sql_server(tmp_path):
     text = THREE + serving("application", ON_VOLUME, name="SQL") + serving("application", ON_VOLUME)
     results = checked(tmp_path, text, TWICE).clusters[0].results
     assert {(r.claim.about, r.verdict) for r in results} >= {("SQL", "proved"), ("G", "refuted")}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "claim", "words"),
     [
@@ -231,6 +233,7 @@ def test_a_scale_out_server_is_modelled_if_it_is_alone_in_its_role(tmp_path, mor
     assert bool(read_cluster(saved(tmp_path, text, "c.ps1")).unmodelled) == bool(more)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "kinds"),
     [
@@ -309,6 +312,7 @@ def test_a_witness_in_a_namespace_of_the_script_is_on_dfs(tmp_path, command, is_
     assert bool(notes(read, "witness-on-dfs")) == bool(read.unmodelled) == is_on_dfs
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", ["c.ps1", "other.ps1"])
 @pytest.mark.parametrize("is_scripted", [True, False])
 @pytest.mark.parametrize(

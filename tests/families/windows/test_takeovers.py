@@ -21,6 +21,8 @@ from tests.families.windows.what_if.clusters import cluster_file
 from tests.families.windows.what_if.test_agreement import generated
 from tests.sweeping import examples, one_in
 
+pytestmark = pytest.mark.slow
+
 WINDOWS = default_family()
 ARCHITECTURES = Path(__file__).parents[3] / "proofs" / "windows/architectures"
 DESIGNS = {name: example.text for name, example in sorted(WINDOWS.examples().items())}
@@ -73,13 +75,11 @@ def assert_agreement(text):
         assert summary(counted, roles) == summary(simulated, roles), counted.step
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", one_in(2, [*DESIGNS]))
 def test_the_designs_agree_with_what_if(name):
     assert_agreement(DESIGNS[name])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("nodes", "witness", "version", "on"), one_in(13, QUORUMS))
 def test_each_kind_of_quorum_agrees_with_what_if(nodes, witness, version, on):
     assert_agreement(cluster_file(nodes, witness, version, on=on))
@@ -92,7 +92,6 @@ def test_a_recommended_design_needs_no_operator_after_a_required_fault(name):
         assert not takeover.wait.unknown
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", one_in(8, range(48)))
 def test_generated_roles_agree_with_what_if(seed):
     """`what-if` starts rivals on separate nodes, and also times a role that may stay offline."""
@@ -106,7 +105,6 @@ def test_generated_roles_agree_with_what_if(seed):
             assert counted.data.loss.rank >= simulated.data.loss.rank, counted.step
 
 
-@pytest.mark.slow
 @examples(25)
 @given(exposed())
 def test_a_failure_domain_stops_the_cluster_as_in_the_model(drawn):

@@ -25,6 +25,7 @@ from quorate.families.windows.versions import votes_in_short
 CLUSTERS = Path(__file__).parents[3] / "proofs" / "clusters"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", sorted(CLUSTERS.glob("*.toml")), ids=lambda path: path.stem)
 def test_every_claim_in_proofs_names_its_windows_version(file: Path) -> None:
     read = read_cluster(file)

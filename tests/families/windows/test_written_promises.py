@@ -14,6 +14,8 @@ from quorate.families.windows.readers.native import read_document
 from tests.handmade import selection
 from tests.sweeping import examples
 
+pytestmark = pytest.mark.slow
+
 CLAIM_OF = {
     "crash": "comes-back-after-crash",
     "failure": "comes-back-after-failure",
@@ -135,7 +137,6 @@ OVERFULL = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("file", "title", "verdict", "as_expected"),
     [

@@ -61,6 +61,7 @@ def two_apart():
     return imported, found
 
 
+@pytest.mark.slow
 def test_what_is_proved_of_many_groups_is_reported_below_no_run(two_apart):
     imported, found = two_apart
     proof = ProofFound((), "induction")

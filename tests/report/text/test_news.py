@@ -66,12 +66,14 @@ def said(shop: tuple[Imported, Sequence[Result]], *, tell_all: bool = False) -> 
     )
 
 
+@pytest.mark.slow
 def test_the_worst_comes_first_then_what_nobody_promised_then_what_holds(shop):
     labels = (line.partition("  ")[0] for line in said(shop))
     wanted = ["fail", "warning", "proved", "property"]
     assert [label for label, _ in groupby(labels) if label in wanted] == wanted
 
 
+@pytest.mark.slow
 def test_the_table_and_the_runs_are_in_the_same_order(shop):
     text = "\n".join(said(shop))
     table = text[text.index("property  ") :]

@@ -16,6 +16,8 @@ FULL_OR = (
 )
 
 
+@pytest.mark.newest
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "of_n", "of_m"),
     [

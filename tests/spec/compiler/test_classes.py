@@ -8,6 +8,8 @@ from quorate.system.first_order.evaluation import successor
 from tests.spec.compiler.agreement import ExtendedAgreement
 from tests.spec.compiler.specs import instance_of
 
+pytestmark = pytest.mark.newest
+
 SPEC = """
 import abc, collections, enum, functools, typing
 from dataclasses import dataclass, field
@@ -120,11 +122,13 @@ UNUSUAL = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("definition", "expression"), ORDINARY)
 def test_an_ordinary_class_is_compiled(definition, expression):
     assert result_of(definition, expression) == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("definition", "expression", "reason"), UNUSUAL)
 def test_a_class_that_may_behave_differently_is_refused(definition, expression, reason):
     with pytest.raises(NotCompiled) as caught:

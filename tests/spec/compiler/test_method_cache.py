@@ -16,6 +16,8 @@ from quorate.spec.compiler import compile_spec
 from quorate.spec.instance import MISSING, SpecInstance
 from tests.sweeping import more
 
+pytestmark = pytest.mark.slow
+
 FAMILIES = Path(q.__file__).parent / "families"
 EXAMPLES = [
     "corosync-qdevice.conf",
@@ -70,7 +72,6 @@ def shared_actions(first, second):
     return {one.name for one, other in pairs if one is other}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("example", [*EXAMPLES[:3], *more(EXAMPLES[3:])])
 @pytest.mark.sampled
 def test_generated_configurations_compile_the_same_with_the_cache(example):
@@ -131,12 +132,14 @@ def built_in(monkeypatch):
     method_cache._shared_table.cache_clear()
 
 
+@pytest.mark.newest
 @pytest.mark.usefixtures("built_in")
 def test_only_methods_that_read_a_changed_constant_are_compiled_again():
     first, second = (compile_spec(SpecInstance(Lamps, {}, {"limit": n})) for n in (1, 2))
     assert shared_actions(first, second) == {"clear"}
 
 
+@pytest.mark.newest
 @pytest.mark.usefixtures("built_in")
 def test_sizes_named_members_missing_keys_and_dropped_guards_are_told_apart():
     rng = random.Random(0)
@@ -153,6 +156,7 @@ def test_sizes_named_members_missing_keys_and_dropped_guards_are_told_apart():
         assert_same(instance, guards[: rng.randrange(2)])
 
 
+@pytest.mark.newest
 @pytest.mark.usefixtures("built_in")
 def test_old_variants_and_tables_are_dropped():
     first = compile_spec(SpecInstance(Lamps))
@@ -164,6 +168,7 @@ def test_old_variants_and_tables_are_dropped():
     assert not shared_actions(first, compile_spec(SpecInstance(Lamps)))
 
 
+@pytest.mark.newest
 def test_a_change_to_a_users_class_is_noticed(monkeypatch):
     def never(_self):
         return False

@@ -12,6 +12,8 @@ from quorate.spec.interpreter import Interpreter
 from quorate.system.first_order.evaluation import evaluate, successor
 from tests.spec.compiler.agreement import module_of
 
+pytestmark = pytest.mark.newest
+
 TEMPLATE = """
 import copy
 from dataclasses import dataclass
@@ -140,6 +142,7 @@ def check_every_step_is_kept(instance, slice_):
             assert after == spec.encode(step.state), (state, step)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "lost"),
     [
@@ -207,6 +210,7 @@ def test_a_slice_loses_only_what_omitted_code_may_change(body, lost):
     assert kept(slice_) == EVERY - {*lost.split()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "lost"),
     [
@@ -233,6 +237,7 @@ def test_a_slice_loses_a_record_that_omitted_code_may_change(body, lost):
     assert slice_.omissions.attributes.keys() == {"log", *lost.split()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "change", "read"),
     [

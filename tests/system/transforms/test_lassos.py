@@ -17,6 +17,8 @@ from quorate.families.windows.membership.claims.properties import recovers, witn
 from quorate.system import HoldsTo, Refuted
 from tests.corpus.cases import DISK, cluster, of_2012_r2, run
 
+pytestmark = pytest.mark.slow
+
 
 def hour() -> float:
     return 3600.0
@@ -71,7 +73,6 @@ LOOPS = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("make", "mutant", "policy", "steps"), LOOPS)
 def test_a_claim_without_what_it_needs_is_refuted_by_the_shortest_loop(make, mutant, policy, steps):
     model = Groups(lone(**policy), GroupAssumptions(("G",)))
@@ -87,7 +88,6 @@ def test_a_claim_without_what_it_needs_is_refuted_by_the_shortest_loop(make, mut
     )
 
 
-@pytest.mark.slow
 def test_a_group_whose_failovers_are_not_counted_wanders_for_ever():
     model = GroupMutant.FORGETS_FAILOVERS.mutate(Groups(lone(), GroupAssumptions(("G",))))
     claim = endings.no_ping_pong(model, "G")

@@ -79,6 +79,7 @@ POSSIBLE = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("asked", POSSIBLE.values(), ids=POSSIBLE)
 def test_a_satisfiable_example_stays_so_with_small_sets(asked):
     assert satisfiable(*asked)
@@ -111,6 +112,7 @@ IMPOSSIBLE = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("asked", IMPOSSIBLE.values(), ids=IMPOSSIBLE)
 def test_a_contradiction_stays_one_with_small_sets(asked):
     assert not satisfiable(*asked)

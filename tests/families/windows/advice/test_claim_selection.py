@@ -20,6 +20,7 @@ def chosen(*names: str) -> list[str]:
     return [claim.title for claim in claims]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "titles"),
     [

@@ -22,7 +22,7 @@ from tests.families.windows.advice.advising import (
 )
 from tests.sweeping import more
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 TWO_AND_ONE = """\
 # Orders, stretched over two cities.
@@ -67,7 +67,6 @@ def warnings(text):
     return {note.text for note in notes if note.kind in {NoteKind.WARNING, NoteKind.DOUBTFUL}}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "options"),
     [
@@ -98,7 +97,6 @@ def test_check_passes_the_file_after_each_diff_without_a_new_warning(text, optio
     assert any("This changes the requirement" in line for line in advice_lines(advice))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("manual", "verdict"), [("Bergen", "proved"), ("Oslo", "refuted")])
 def test_the_loss_of_a_site_with_manual_failover_stays_promised(manual, verdict, tmp_path):
     row = f'{{ name = "{manual}", manual_failover = true }}'
@@ -218,7 +216,6 @@ def test_a_lease_that_is_too_long_gets_more_patient_heartbeats():
     assert Command("(Get-Cluster).SameSubnetThreshold = 31") in steps_between(cluster, raised).make
 
 
-@pytest.mark.slow
 def test_an_option_that_also_repairs_an_accepted_finding_removes_the_acceptance(golden):
     pair = 'version = "2008"\nnodes = ["A", "B"]\nquorum.mode = "node-majority"\n'
     text = pair + '[[accept]]\nclaim = "survives-isolation(1)"\nreason = "rare"\n'

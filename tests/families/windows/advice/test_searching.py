@@ -51,6 +51,7 @@ def test_nothing_is_asked_when_the_time_is_up_and_that_is_stated(known):
     assert (advice.repairs, advice.not_finished) == ((), (FAILING,))
 
 
+@pytest.mark.slow
 def test_a_decision_about_votes_is_not_asked_of_a_group(known, monkeypatch, golden):
     """With dynamic quorum, no claim about a group depends on the configured votes."""
     imported, found = known
@@ -65,6 +66,7 @@ def test_a_decision_about_votes_is_not_asked_of_a_group(known, monkeypatch, gold
     assert {one.claim.about for one in asked} == {"FS"}
 
 
+@pytest.mark.slow
 def test_a_change_that_could_not_be_decided_is_named(known, monkeypatch, golden):
     """It may help, and nobody should read that nothing does."""
     imported, found = known

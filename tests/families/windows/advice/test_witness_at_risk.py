@@ -68,6 +68,7 @@ def test_a_share_outside_all_sites_is_moved_only_if_a_risk_takes_it_down(golden)
     golden([*of_quorum(named, imported.exposure.risks)])
 
 
+@pytest.mark.slow
 @examples(30)
 @given(exposed())
 def test_the_file_of_what_is_advised_can_be_read(case):

@@ -77,6 +77,7 @@ def written_out(one: FaultSet, wiring: Wiring) -> Iterator[Faults]:
         yield frozenset([*failed, *(Component(Failing.PATH, name) for name in rest)])
 
 
+@pytest.mark.slow
 @examples(30)
 @given(exposed(sizes=(2, 3, 4)))
 def test_faults_stop_it_where_they_do_for_some_choice_of_who_gives_up_a_vote(case):

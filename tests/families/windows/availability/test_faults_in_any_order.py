@@ -5,6 +5,7 @@ from collections.abc import Callable
 from functools import cache
 from itertools import combinations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -88,6 +89,7 @@ def in_sites(draw: st.DrawFn) -> Wiring:
     return Wiring(Cluster("c", heard, NodeMajority(), sites=named, version=static), Exposure())
 
 
+@pytest.mark.slow
 @examples(40)
 @given(in_sites())
 def test_they_stop_it_in_some_order_and_are_all_where_that_is_stated(wiring):

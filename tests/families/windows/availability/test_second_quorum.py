@@ -52,6 +52,7 @@ def test_a_node_without_a_vote_has_drives():
     assert lost == {1: LostQuorum.VOTES, 2: LostQuorum.POOL}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "silent", "witness", "lower", "in_one"),
     one_in(

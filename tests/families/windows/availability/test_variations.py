@@ -1,6 +1,7 @@
 """Variations of a cluster by one thing more or less: each is a valid cluster, and changes nothing
 else."""
 
+import pytest
 from hypothesis import given
 
 from quorate.families.windows.availability.estimates import Varied, estimate, variations, varied
@@ -37,6 +38,7 @@ LINE = SiteLink("line", ("x", "z"))
 EXPOSED = Exposure((LINE,), (Risk("provider", links=("line",)), Risk("rack", ("A",), ("z",))))
 
 
+@pytest.mark.slow
 @examples(30)
 @given(exposed())
 def test_each_can_be_meant(case):

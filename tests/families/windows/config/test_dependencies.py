@@ -100,11 +100,13 @@ def without_repetition(clauses: list[list[str]]) -> Dependency:
     return Dependency(tuple(clause for clause in kept if clause))
 
 
+@pytest.mark.slow
 @given(dependencies(names))
 def test_what_is_written_is_read_back(dependency):
     assert parse_dependency(str(dependency)) == dependency
 
 
+@pytest.mark.slow
 @given(dependencies(letters), st.data())
 def test_case_blanks_and_parentheses_around_single_names_change_nothing(dependency, data):
     def word(either: str) -> str:
@@ -118,6 +120,7 @@ def test_case_blanks_and_parentheses_around_single_names_change_nothing(dependen
     assert parse_dependency(word(" and ").join(parts)) == dependency
 
 
+@pytest.mark.slow
 @given(dependencies(letters))
 def test_it_is_satisfied_when_one_of_each_clause_is_online(dependency):
     """Rules R3 and R4a, for every choice of one provider from each clause."""
@@ -127,6 +130,7 @@ def test_it_is_satisfied_when_one_of_each_clause_is_online(dependency):
             assert dependency.satisfied_by(online) == any(item <= set(online) for item in choices)
 
 
+@pytest.mark.slow
 @given(dependencies(letters))
 def test_the_providers_are_the_names_in_the_order_of_the_text(dependency):
     text = str(dependency)

@@ -1,10 +1,13 @@
 """Laws of the quorum rules, compared with a reference that counts votes one by one."""
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.families.windows.config import QUORUM_RULES, Hold, Node, Vote
 from tests.families.windows.config import reference_quorum
+
+pytestmark = pytest.mark.slow
 
 rules = st.sampled_from(QUORUM_RULES)
 nodes = st.lists(st.integers(0, 4), min_size=1, max_size=9).map(

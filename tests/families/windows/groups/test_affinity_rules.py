@@ -80,6 +80,7 @@ def test_a_strict_rule_keeps_a_group_offline_where_there_is_no_third_node(nodes,
     assert isinstance(asked(strict).answer, answer)
 
 
+@pytest.mark.slow
 def test_groups_on_one_node_get_a_caveat_about_the_affinity_rule():
     found = asked(claims(cluster("AB", apart_by_rule=("guests",)))["never-together"])
     assert isinstance(found.answer, Refuted)
@@ -142,6 +143,7 @@ def test_an_open_rule_gives_claims_that_assume_it_yields():
     assert not one_reading(cluster("ABC", anti_affinity=("guests",)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("restart", "answer"), [(RestartAction.FAIL_OVER, ProofFound), (RestartAction.NONE, Refuted)]
 )
@@ -152,6 +154,7 @@ def test_a_group_that_never_recovers_is_refuted_when_rules_yield_too(restart, an
     assert isinstance(asked(made["comes-back-after-failure-if-rules-yield"]).answer, answer)
 
 
+@pytest.mark.slow
 def test_an_affinity_rule_can_override_the_node_list():
     """A claim that depends only on the list is refuted there, and the real claims are proved."""
     made = one_reading(cluster("ABC", preferred_owners=("B", "C")), "First")

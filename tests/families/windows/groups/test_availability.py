@@ -378,6 +378,7 @@ def test_separation_is_not_required_unless_anti_affinity_is_enforced(
     assert [c.expectation for c in found_of if c.name == APART] == ([expected] if expected else [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "crashes", "word"),
     [("ABCDE", 2, "proved"), ("ABC", 2, "refuted"), *more([("ABCDE", 3, "refuted")])],
@@ -480,6 +481,7 @@ def limited(of: Cluster, *owners: str) -> Cluster:
     return replace(of, groups=tuple(groups))
 
 
+@pytest.mark.slow
 def test_rivals_begin_apart_if_they_can() -> None:
     for owners in product(["A", "B", "C", "AB", "AC", "BC", "ABC"], repeat=3):
         of = limited(rivals(3, "ABC", enforced=False), *owners)
@@ -506,6 +508,7 @@ def test_a_rival_that_is_offline_keeps_no_other_group_offline() -> None:
     assert [bool(one.online) for one in beginnings(of, groups)] == [True, False, True]
 
 
+@pytest.mark.slow
 def test_enforced_rivals_may_have_swapped_their_nodes_before_a_crash() -> None:
     """H and I fill A and B, so no move swaps them. With I on B, G has nowhere to go from C."""
     of = limited(rivals(3, "ABC", enforced=True), "BC", "AB", "AB")
@@ -612,6 +615,7 @@ def test_the_sentence_of_a_claim_names_its_exceptions(of: Cluster, name: str, sa
     assert sentence(of, name) == said
 
 
+@pytest.mark.slow
 def test_a_counterexample_shows_only_the_incident() -> None:
     told = {
         f.query.claim.name: [step.action for step in f.trace.steps]
@@ -621,6 +625,7 @@ def test_a_counterexample_shows_only_the_incident() -> None:
     assert told == {CRASH: ["crash"], DRAINED: ["drain"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("owners", "expected"), [(None, ProofFound), (("A",), Refuted)])
 def test_dynamic_quorum_adds_a_side_condition_to_the_crash_claim(owners, expected):
     """In the model of groups, any members may continue. Without the condition, a proof would say
@@ -665,6 +670,7 @@ def test_the_condition_of_coming_back_names_the_claim_about_as_many_crashes(
     assert [one.split()[-1].removesuffix(")") for one in said] == [named] * several.votes_change
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [DRAINED, FAILURE])
 @pytest.mark.parametrize("policy", [{}, HOME], ids=["anywhere", "with a home"])
 def test_machines_that_are_kept_apart_come_back_though_they_migrate(

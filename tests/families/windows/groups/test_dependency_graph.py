@@ -108,6 +108,7 @@ def test_invisible_characters_are_shown() -> None:
     assert "two\\nlines\\tand\\x00nul" in "".join(shown)
 
 
+@pytest.mark.slow
 @given(st.lists(MARKUP.filter(str.strip), min_size=1, max_size=4, unique=True))
 @settings(max_examples=60, deadline=None)
 def test_names_are_drawn_as_they_are(names: list[str]) -> None:

@@ -79,6 +79,7 @@ RUNS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "of", "run_there"), RUNS)
 def test_the_run_to_a_cover_is_the_situation_in_the_sentence(
     name: str, of: Cluster, run_there: str

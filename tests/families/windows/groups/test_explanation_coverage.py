@@ -28,6 +28,7 @@ def sentence(explanation: Explanation) -> str:
     return first
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("label", ActionLabel)
 def test_every_label_is_explained_and_drawn(label: ActionLabel) -> None:
     explanation = in_names_of(Event(label, **CHOICES))

@@ -64,6 +64,7 @@ def test_only_the_known_faults_of_each_example_are_refuted(stem, refuted):
     assert all(result.as_expected for result in covers)
 
 
+@pytest.mark.slow
 def test_a_trace_line_replays_finite_runs_and_lassos():
     claims = {claim.name: claim for claim in about_groups("web-pair")}
     for query in (
@@ -117,6 +118,7 @@ DISK = Resource("disk", ResourceKind.DISK)
 VM = Resource("vm", ResourceKind.VIRTUAL_MACHINE)
 
 
+@pytest.mark.slow
 def test_groups_of_different_sizes_that_are_searched_together_lose_no_run():
     """Steps of both groups choose a resource, and these inputs have different sorts."""
     writer = Group("A", (DISK, Resource("app", writes_to=("disk",))), anti_affinity=("x",))
@@ -156,6 +158,7 @@ def test_a_name_that_cannot_be_online_where_the_group_may_go_serves_nobody():
     assert verdicts(of, "served-again") == {("served-again", "G"): "refuted"}
 
 
+@pytest.mark.slow
 def test_a_machine_is_not_saved_to_a_disk_that_is_offline():
     apart = small(Group("G", (DISK, replace(VM, writes_to=("disk",)))))
     assert verdicts(apart, "planned-keeps-memory") == {("planned-keeps-memory", "G"): "refuted"}
@@ -170,6 +173,7 @@ def test_a_failback_whose_target_is_lost_goes_to_the_next_that_is_back():
     assert verdicts(of, "failback-happens") == {("failback-happens", "G"): "proved"}
 
 
+@pytest.mark.slow
 def test_groups_whose_names_look_alike_keep_their_certificates_apart():
     # Of different shapes, for groups of one shape share a certificate.
     groups = [
@@ -183,6 +187,7 @@ def test_groups_whose_names_look_alike_keep_their_certificates_apart():
     assert len(set(manifests)) == len({path.split("/")[0] for path in manifests}) == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("of", "name"),
     [

@@ -63,6 +63,7 @@ def test_a_mutant_lacks_exactly_the_labels_that_it_removes():
     assert restarts_limited(mutate, "G").formulas == {}
 
 
+@pytest.mark.slow
 @examples(10)
 @given(random_clusters_with_groups())
 def test_every_action_is_about_one_group_or_about_none(cluster):

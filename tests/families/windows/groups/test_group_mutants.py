@@ -380,12 +380,14 @@ NOT_THERE = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("mutant", "assumed"), [row[1:] for row in NOT_THERE])
 def test_a_rule_that_is_not_there_cannot_be_broken(mutant, assumed):
     with pytest.raises(ValueError, match=mutant.sentence):
         mutant.mutate(Groups(PLAIN, Assumptions(("G",), **assumed)))
 
 
+@pytest.mark.slow
 def test_a_rule_is_broken_for_every_group_that_it_has_a_part_in():
     """Only one of the two groups has dependencies. Breaking the rule about them changes that group
     and not the other."""

@@ -12,6 +12,8 @@ from quorate.families.windows.readers import parse_native
 from quorate.system import Refuted
 from tests.sweeping import examples, one_in
 
+pytestmark = pytest.mark.slow
+
 NODES = ["A1", "A2", "B1", "B2"]
 STRETCHED = """
 version = "2019"
@@ -58,7 +60,6 @@ NO_B2, NO_B1 = ["A1", "A2", "B1"], ["A1", "A2", "B2"]
 NO_MEMBER = "Only A1, A2 and B1 can reach the quorum disk, so no other node can be a member."
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("design", "said"),
     one_in(
@@ -95,7 +96,6 @@ def test_other_groups_do_no_harm_if_each_site_has_room_for_them(more):
 SOME = st.just(NODES) | st.lists(st.sampled_from(NODES), min_size=1, unique=True).map(sorted)
 
 
-@pytest.mark.slow
 @examples(8)
 @given(SOME, SOME, SOME, SOME, st.sampled_from("VD"))
 def test_site_claims_are_refuted_exactly_if_one_site_alone_lacks_something(

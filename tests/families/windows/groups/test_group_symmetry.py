@@ -167,6 +167,7 @@ def _text(claim, model):
     return str([*said, system_data(replace(model.system, name=""))] if first else said)
 
 
+@pytest.mark.slow
 @given(clusters(), st.randoms(use_true_random=False))
 @examples(1, suppress_health_check=list(HealthCheck))
 def test_the_system_at_places_does_the_same_from_any_state(cluster, chance):
@@ -431,6 +432,7 @@ UNLIKE = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("what", "cluster"), ALIKE)
 def test_irrelevant_differences_keep_groups_in_one_class(what, cluster):
     assert _shapes_of(cluster, "one") == _shapes_of(cluster, "two"), what
@@ -446,6 +448,7 @@ def test_a_renamed_run_is_a_run_of_the_other_group(what, cluster):
         _do_the_same(claims, mutated, random.Random(0))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("what", "cluster"), UNLIKE)
 def test_relevant_differences_put_groups_in_different_classes(what, cluster):
     assert _shapes_of(cluster, "one").isdisjoint(_shapes_of(cluster, "two")), what

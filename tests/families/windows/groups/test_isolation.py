@@ -37,6 +37,7 @@ def written(cluster: Cluster, group: str, detection: Detection) -> object:
     return system_data(Groups(cluster, Assumptions((group,), detection)).system)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("detection", Detection)
 @pytest.mark.parametrize("group", CLUSTER.group_names)
 def test_without_a_period_the_model_is_that_of_versions_without_isolation(group, detection):
@@ -139,6 +140,7 @@ def claims(group: str) -> dict[str, Claim]:
     return {c.name: c for c in claims_about_groups(CLUSTER) if c.about == group}
 
 
+@pytest.mark.slow
 def test_a_machine_that_runs_twice_is_explained_with_what_would_have_kept_it_from_that():
     query = Query(claims(BUILD)["isolated-machine-runs-once"], QueryKind.CLAIM)
     (result,) = decide_batch([query], 300.0, certify=False)
@@ -153,6 +155,7 @@ def test_a_machine_that_runs_twice_is_explained_with_what_would_have_kept_it_fro
     assert "has not noticed" not in text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("whole", ["vm-runs-once", "no-dual-activity", "one-owner"])
 def test_a_machine_that_runs_twice_in_isolation_refutes_the_others_as_well(whole):
     """As in `test_unnoticed`, a solver confirms it."""
@@ -170,6 +173,7 @@ def test_a_machine_that_runs_twice_in_isolation_refutes_the_others_as_well(whole
     assert solver.check() == z3.unsat
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("label", [ActionLabel.ISOLATE, ActionLabel.RETURN, ActionLabel.FORM])
 def test_what_an_isolated_node_runs_is_remembered(label):
     """The claim notices a step of each of these action labels that may do anything."""

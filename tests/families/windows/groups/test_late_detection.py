@@ -135,6 +135,7 @@ def claims_of(of: Cluster) -> dict[str, Claim]:
     return {c.name: c for c in claims_about(of, Requirements()) if c.name in WINDOW}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("whole", "part"),
     [(claim, part) for claim in claims_of(MIXED).values() for part in claim.shown_by],
@@ -199,6 +200,7 @@ def test_no_disk_is_recommended_where_it_would_close_nothing() -> None:
     assert "can be prevented by assigning votes" in text
 
 
+@pytest.mark.slow
 def test_a_node_that_was_not_cut_off_is_not_said_to_have_been(golden) -> None:
     text = told("small/fenced-web", "one-owner", Mutant.TRANSFERS_EARLY)
     golden(text.partition("End:")[2])

@@ -112,6 +112,7 @@ def test_dependencies_are_inferred_from_resource_types(text, expected):
     assert found == expected.split()
 
 
+@pytest.mark.slow
 def test_a_repair_never_closes_a_cycle():
     rng = random.Random(0)
     for _ in range(200):

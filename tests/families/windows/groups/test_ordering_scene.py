@@ -24,6 +24,7 @@ def replayed(prefix: str) -> Run:
     return run
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("prefix", "label"),
     [

@@ -22,6 +22,8 @@ from quorate.families.windows.config import (
 )
 from quorate.system import Refuted
 
+pytestmark = pytest.mark.slow
+
 OLD, NEW = WindowsVersion.WINDOWS_2012_R2, WindowsVersion.WINDOWS_2016
 FIRST, SECOND = (
     Group(name, (Resource(name.lower()),), ("A", "B"), anti_affinity=("names",))

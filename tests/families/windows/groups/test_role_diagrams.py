@@ -33,6 +33,7 @@ from tests.pictured import ANY_NAMES, lines_of
 from tests.sweeping import examples
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ALL)
 def test_nothing_overlaps_and_every_state_has_a_cutout(name: str) -> None:
     drawing = picture(run := ALL[name]())
@@ -67,12 +68,14 @@ def test_the_words_of_a_diagram(run, golden) -> None:
     golden(" | ".join(lines_of(svg(run().picture(), embedded=True))))
 
 
+@pytest.mark.slow
 def test_an_unusable_preferred_owner_is_marked_below_its_settings() -> None:
     grid = Scene(recorded("preferred-owners-usable-of-files--mistakes")).grid()
     assert grid.columns[1].notes == ("preferred owner", "not a possible owner")
     assert [tile.look for tile in grid.rows[0].tiles] == [Look.ACTIVE, Look.WRONG, Look.IDLE]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [
@@ -116,6 +119,7 @@ def test_sixty_four_nodes_and_thirty_crashes_fold() -> None:
     assert "1\N{EN DASH}30." in drawing.source()
 
 
+@pytest.mark.slow
 @given(ANY_NAMES.map(without_brackets))
 @examples(8)
 def test_no_name_breaks_the_picture(names: tuple[str, ...]) -> None:
@@ -124,6 +128,7 @@ def test_no_name_breaks_the_picture(names: tuple[str, ...]) -> None:
     assert not [c for line in shown for c in line if unicodedata.category(c)[0] == "C"]
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("dot") is None, reason="no dot is installed")
 @pytest.mark.parametrize("name", ["ugly_groups", "long_evening"])
 def test_an_installed_dot_shows_the_same(name: str) -> None:

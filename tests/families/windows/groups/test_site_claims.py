@@ -104,6 +104,7 @@ def test_the_only_copy_may_stand_in_a_site_whose_loss_ends_the_cluster_anyway():
     assert isinstance(asked(claim).answer, ProofFound)
 
 
+@pytest.mark.slow
 def test_a_run_shows_the_site_that_is_lost_and_what_with_it():
     (claim,) = claims_of(stretched(Storage("disk", FOUR, ("Y",))))
     explanation = asked(claim).explanation()
@@ -114,6 +115,7 @@ def test_a_run_shows_the_site_that_is_lost_and_what_with_it():
     assert "The loss of C and D represents the failure of site Y." in said
 
 
+@pytest.mark.slow
 def test_a_disk_that_is_taken_to_a_node_without_a_path_is_noticed():
     three = ("A", "B", "C")
     group = Group("G", (replace(DISK, possible_owners=three), APP))
@@ -167,6 +169,7 @@ def test_a_group_whose_owners_are_all_in_one_site_does_not_outlive_it(owners, ve
     assert cover.as_expected
 
 
+@pytest.mark.slow
 def test_a_run_shows_the_site_without_which_no_owner_is_left():
     (claim,) = about_owners(limited("A", "B"))
     explanation = asked(claim).explanation()
@@ -260,6 +263,7 @@ def test_with_dynamic_quorum_a_site_loss_is_survived_if_the_rest_can_get_a_major
     assert sites_survived(of) == survived
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("of", "survived"), FOLLOWED)
 def test_membership_agrees_about_which_sites_may_be_survived(of, survived):
     """The nodes, and the witness, are lost one after another, each after the cluster has

@@ -56,6 +56,7 @@ def asked(claim: Claim, kind: QueryKind = QueryKind.CLAIM) -> Result:
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [
@@ -103,6 +104,7 @@ def test_sentences_name_what_is_waited_for(golden):
     golden(said)
 
 
+@pytest.mark.slow
 def test_a_group_waits_for_one_that_does_not_come_back_and_the_run_says_so():
     """The directory can only be on A. After a crash of A, the ledger is taken over and waits."""
     alone = Resource("directory", possible_owners=("A",))
@@ -136,6 +138,7 @@ FROM_A = Resource("address", ResourceKind.ADDRESS, subnet="10.0.0.0/24")
 SUBNETS = tuple(Node(name, subnets=(f"10.0.{i}.0/24",)) for i, name in enumerate("ABC"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("resources", "nodes"),
     [
@@ -183,6 +186,7 @@ def test_all_failovers_of_a_period_are_reached_by_a_group_that_would_wait_after_
     assert asked(claim_of(larger, name), QueryKind.COVER).as_expected
 
 
+@pytest.mark.slow
 def test_the_explanation_names_the_groups_that_start_first():
     """By the rules, the ledger starts once the directory is online. Also what the run says
     otherwise."""

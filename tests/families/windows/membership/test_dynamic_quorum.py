@@ -265,6 +265,7 @@ def test_a_witness_that_failed_counts_where_nobody_knows_that_it_does_not(
     assert isinstance(found, answer)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("witness", [False, True])
 def test_several_crashes_are_found_along_their_path(witness):
     """The votes are adjusted after each crash. With many nodes, a search that has to find that out

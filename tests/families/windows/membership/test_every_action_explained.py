@@ -201,6 +201,7 @@ def test_every_action_label_has_an_example() -> None:
     assert set(EACH) == set(ActionLabel)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", WitnessKind)
 @pytest.mark.parametrize("label", ActionLabel)
 def test_every_label_is_written_and_drawn(label: ActionLabel, kind: WitnessKind) -> None:

@@ -36,12 +36,13 @@ from tests.families.windows.membership.test_reference_model import (
 )
 from tests.sweeping import examples
 
+pytestmark = pytest.mark.slow
+
 votes = st.sampled_from([1, 1, 1, 0])
 NEWER = WindowsVersion.WINDOWS_2019
 versions = st.sampled_from([WindowsVersion.WINDOWS_2012_R2, NEWER])
 
 
-@pytest.mark.slow
 @examples(15)
 @given(
     clusters(sizes=(2, 2, 3), votes=votes, cables=False).filter(

@@ -167,6 +167,7 @@ def test_nodes_in_one_class_have_the_same_outcomes(cluster):
             assert plain.at_once(one, other) is every.at_once(one, other), (one, other)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("risk", "impact"),
     [
@@ -261,6 +262,7 @@ def test_the_only_way_to_a_share_may_be_shared():
     assert FaultSimulator(cluster, exposure).alone(shared) is Impact.STOPS
 
 
+@pytest.mark.slow
 def test_a_reported_stopping_run_is_valid():
     """It is replayed like any counterexample."""
     cluster = two_rooms(WindowsVersion.WINDOWS_2022)

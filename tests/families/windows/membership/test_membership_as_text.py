@@ -91,6 +91,7 @@ def test_every_written_text_has_an_explanation() -> None:
     assert {path.stem for path in WRITTEN.glob("*.txt")} == set(ALL)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ALL)
 def test_data_is_ready_for_json_and_says_the_same(name: str) -> None:
     explanation = ALL[name]()

@@ -90,6 +90,7 @@ def test_claims_and_covers_call_nothing_that_the_rules_call(of: Cluster) -> None
     assert MEMBERSHIP.shared(claims_about_membership(of, PROMISED)) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "of",
     [cluster(3, VOTERS), *more([cluster(2, DISK), cluster(2, SHARE), halved(witness=True)])],

@@ -47,6 +47,7 @@ def accounted_for(model: Membership) -> bool:
     return done.isdisjoint(model.lacking) and done | model.lacking == set(ActionLabel)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "case", one_in(6, [*SOUND, *BROKEN, *FORCED, *STEPS, *SURVIVAL, *UNREAD]), ids=str
 )

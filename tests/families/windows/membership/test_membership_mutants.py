@@ -14,6 +14,8 @@ from quorate.system import System
 from tests.corpus.cases import DISK, ONLY, SHARE, cluster, only, run
 from tests.sweeping import one_in
 
+pytestmark = pytest.mark.slow
+
 
 def of_2012_r2(of: Cluster) -> Cluster:
     """The same cluster with dynamic quorum."""
@@ -66,7 +68,6 @@ def steps_of(system: System) -> dict[str, object]:
     }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("mutant", one_in(3, list(Mutant)))
 def test_a_mutant_changes_the_actions_and_nothing_else(mutant):
     model = Membership(*APPLIES_TO[mutant])

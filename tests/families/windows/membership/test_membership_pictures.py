@@ -44,6 +44,7 @@ def boxes(explanation, pattern: str) -> list[Box]:
     return [s for s in shapes if isinstance(s, Box) and re.fullmatch(pattern, s.key)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ALL)
 def test_each_panel_shows_the_state_after_the_step_in_its_caption(name: str) -> None:
     run = ALL[name]()
@@ -65,6 +66,7 @@ def test_each_panel_shows_the_state_after_the_step_in_its_caption(name: str) -> 
             assert ("down" in shown[f"panel {panel} witness state"]) != now.witness_up
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ALL)
 def test_all_words_are_in_the_picture(name: str) -> None:
     explanation = ALL[name]()
@@ -74,6 +76,7 @@ def test_all_words_are_in_the_picture(name: str) -> None:
             assert {line.replace("\xa0", " ") for line in shape.lines} <= set(shown)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ALL)
 def test_nothing_overlaps(name: str) -> None:
     assert broken_by(diagram(ALL[name]()).block) == []
@@ -87,6 +90,7 @@ def test_everything_keeps_its_place() -> None:
     assert [*map(len, places)] == [6]
 
 
+@pytest.mark.slow
 @given(ANY_NAMES)
 @examples(12)
 def test_no_name_breaks_the_picture(names: tuple[str, ...]) -> None:
@@ -105,6 +109,7 @@ def test_text_is_drawn_as_it_is(text: str) -> None:
     assert lines_of(svg(dot_source(text, words), embedded=True)) == [text, f"next {text}"]
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("dot") is None, reason="no dot is installed")
 @pytest.mark.parametrize("name", ["ugly_names", "counts_neighbours"])
 def test_an_installed_dot_shows_the_same(name: str) -> None:
@@ -113,6 +118,7 @@ def test_an_installed_dot_shows_the_same(name: str) -> None:
     assert not_accessible(svg(source)) == not_accessible(svg(source, embedded=True)) == []
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("dot") is None, reason="no dot is installed")
 @pytest.mark.parametrize("name", ["long_walk", "outdated_form"])
 def test_an_installed_dot_puts_words_at_the_same_place(name: str) -> None:
@@ -129,6 +135,7 @@ def test_nodes_that_fare_alike_share_a_card(golden) -> None:
     golden(diagram(sixty_four_nodes()).description)
 
 
+@pytest.mark.slow
 def test_thirty_isolations_among_sixty_four_nodes_fold_into_six_panels() -> None:
     run = sixty_four_nodes()
     moments, now = [run.moments[0]], run.start
@@ -179,6 +186,7 @@ resources = [{ name = "Service", kind = "Generic Service", possible_owners = ["B
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("steps", "phrases"),
     [

@@ -21,10 +21,11 @@ from tests.corpus.random_clusters import assumptions, clusters
 from tests.families.windows.membership.plain_membership import Plain, PlainMembership
 from tests.sweeping import examples
 
+pytestmark = pytest.mark.slow
+
 LONGEST = 14
 
 
-@pytest.mark.slow
 @examples(20)
 @given(
     clusters(sizes=(1, 2, 3, 3, 4)),

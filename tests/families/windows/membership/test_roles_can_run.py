@@ -103,6 +103,7 @@ def test_the_proof_has_a_cover_a_mutant_and_a_certificate(tmp_path):
     assert quorate.recheck(tmp_path / "out").exit_code == 0
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("without_fixes")
 def test_the_counterexample_names_the_fault_the_role_and_its_owners(tmp_path):
     results = quorate.check(design(tmp_path, HOST), claims=[RISK]).results

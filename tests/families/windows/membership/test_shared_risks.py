@@ -126,6 +126,7 @@ def test_a_risk_is_asked_if_a_fault_is_promised_and_it_is_not_accepted():
     assert not list(survives_risks(host().cluster, nothing))
 
 
+@pytest.mark.slow
 def test_the_trace_line_of_a_risk_is_checked_against_its_claim():
     [claim] = claims_of(host())
     [result] = decide_batch([Query(claim, QueryKind.CLAIM)], 600, certify=False)

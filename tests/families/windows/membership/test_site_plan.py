@@ -69,6 +69,7 @@ def test_many_nodes_that_are_alike_share_a_box(golden):
     golden(site_plan(many).description)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", CLUSTERS, ids=lambda path: path.stem)
 def test_pictures_follow_the_rules_for_text(path):
     block = site_plan(read_cluster(path).cluster).block

@@ -11,6 +11,8 @@ from quorate.families.windows.membership.claims import covers
 from quorate.system import HoldsTo, Refuted
 from tests.corpus.cases import DISK, SHARE, VOTERS, cluster
 
+pytestmark = pytest.mark.slow
+
 
 def weighted(*votes, rule=VOTERS, version=WindowsVersion.WINDOWS_2008, cabled=""):
     of = cluster(len(votes), rule, cabled)

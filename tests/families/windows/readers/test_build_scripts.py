@@ -58,6 +58,7 @@ def test_spellings_of_one_cluster(script, text):
     assert (read.cluster, read.unmodelled) == (read_cluster(script(NEW + SHARE)).cluster, ())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [

@@ -25,6 +25,7 @@ def meaning(text):
     return given.casefold(), repr(derived).casefold()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", one_in(6, FILES), ids=lambda file: file.stem)
 def test_a_text_in_another_case_means_the_same_or_is_refused(file):
     text = file.read_text(encoding="utf-8")

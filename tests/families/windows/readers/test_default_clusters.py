@@ -58,6 +58,7 @@ def as_csv(export):
 FORMS = [read, with_numbers, with_hidden_groups, as_text, as_csv]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("name", CONTENTS["clusters"])
 def test_a_default_cluster_has_no_role_and_no_doubt(name, form):
@@ -86,6 +87,7 @@ def test_the_script_and_clixml_give_only_the_users_role(tmp_path):
         assert read_cluster(tmp_path / file).cluster.group_names == ("Billing",)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", [read, as_text])
 @pytest.mark.parametrize(
     ("cluster", "role", "types"),

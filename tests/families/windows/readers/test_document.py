@@ -42,11 +42,13 @@ def test_a_cluster_with_groups_is_read_back_from_its_document(cluster):
     assert travelled(cluster) == cluster
 
 
+@pytest.mark.slow
 @given(clusters())
 def test_a_cluster_that_only_votes_is_read_back_from_its_document(cluster):
     assert travelled(cluster) == cluster
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_a_cluster_file_is_read_back_from_its_document(path):
     imported = read_cluster(path)

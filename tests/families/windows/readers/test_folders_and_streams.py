@@ -151,6 +151,7 @@ TOO_LARGE = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", TOO_LARGE)
 def test_a_file_past_a_limit_gets_one_error(case):
     text, where, reason = TOO_LARGE[case]

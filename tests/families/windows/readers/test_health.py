@@ -92,12 +92,14 @@ def loaded_with(folder, name, text):
     return quorate.load(folder)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "form", "value"), [case[:3] for case in CASES])
 def test_a_healthy_status_prevents_no_proof(tmp_path, name, form, value):
     loaded = loaded_with(tmp_path, name, form.format(value))
     assert not [doubt for doubt in loaded.doubts if doubt.prevents_proof]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "form", "value", "line"),
     [(name, form, value, line) for name, form, _, values, line in CASES for value in values],
@@ -110,6 +112,7 @@ def test_any_other_status_leaves_survival_unknown(tmp_path, name, form, value, l
     assert "Mystery" not in "".join(note.text for note in loaded.notes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("part", "key", "healthy", "others", "note"),
     [

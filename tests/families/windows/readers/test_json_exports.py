@@ -249,6 +249,7 @@ SHAPES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("documents", SHAPES.values(), ids=SHAPES)
 def test_every_json_layout_is_the_same_cluster(documents):
     assert read(*documents).cluster == CLUSTER

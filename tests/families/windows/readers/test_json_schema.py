@@ -16,6 +16,7 @@ FILES = sorted((pathlib.Path(__file__).parents[4] / "proofs" / "clusters").glob(
 VALIDATOR = jsonschema.Draft202012Validator(json_schema())
 
 
+@pytest.mark.slow
 def test_the_schema_is_a_schema_and_is_json():
     jsonschema.Draft202012Validator.check_schema(json_schema())
     assert json.loads(json.dumps(json_schema())) == json_schema()

@@ -113,6 +113,7 @@ def read_or_refused(text: str) -> Imported | InputError:
         return error
 
 
+@pytest.mark.slow
 @examples(100)
 @given(content=mangled)
 def test_a_mangled_file_is_read_or_refused_in_one_line(tmp_path_factory, content):
@@ -142,6 +143,7 @@ def is_one_line_about(source: str, error: InputError) -> bool:
     return error.where.startswith(source) and error.reason != "" and "\n" not in str(error)
 
 
+@pytest.mark.slow
 @examples(120)
 @given(content=parsable)
 def test_reader_and_schema_agree_except_on_references(content):

@@ -166,6 +166,7 @@ def test_any_text_is_a_name_for_everything_that_has_one(name):
     assert cluster.nodes == (Node(name), Node("B", 1, name))
 
 
+@pytest.mark.slow
 @given(
     st.lists(st.text(min_size=1).filter(str.strip), min_size=1, max_size=5, unique_by=str.casefold)
 )

@@ -103,6 +103,7 @@ NOT_TOML = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "where", "reason"), [case[1:] for case in NOT_TOML], ids=[case[0] for case in NOT_TOML]
 )

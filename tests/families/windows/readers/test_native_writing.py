@@ -91,12 +91,14 @@ def test_a_cluster_is_read_back_from_its_file(cluster):
 names = st.text(min_size=1).filter(lambda name: name.strip() and not set("[]") & set(name))
 
 
+@pytest.mark.slow
 @given(clusters(), names, names, names)
 def test_names_of_any_letters_are_read_back(cluster, name, group, resource):
     named = replace(cluster, name=name, groups=(Group(group, (Resource(resource),)),))
     assert travelled(named).cluster == named
 
 
+@pytest.mark.slow
 @given(
     st.builds(
         Requirements,
@@ -115,6 +117,7 @@ def test_promises_are_read_back(requirements):
     assert travelled(cluster, requirements).requirements == requirements
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_a_cluster_file_is_read_back_from_its_copy(path):
     read = read_cluster(path)

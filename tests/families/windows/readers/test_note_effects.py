@@ -54,6 +54,7 @@ def test_a_complete_export_has_no_doubts_and_the_examples_assume_only_synchroniz
     assert {id for read in examples for id, _ in doubts(read)} == {"in-sync"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", EXPORTS, ids=lambda path: path.name)
 def test_conversion_keeps_every_doubt(path):
     read = read_cluster(path)
@@ -136,6 +137,7 @@ def with_defaults(value, path, rng):
     return added | {name: with_defaults(v, keys[name].path, rng) for name, v in value.items()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sorted(EXAMPLES))
 def test_writing_out_defaults_changes_nothing_in_a_cluster_file(name):
     document = tomllib.loads(EXAMPLES[name].text)
@@ -173,6 +175,7 @@ WINDOWS_DEFAULTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(10))
 def test_an_export_describes_the_same_cluster_with_or_without_its_defaults(tmp_path, seed):
     def read(share):

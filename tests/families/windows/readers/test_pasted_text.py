@@ -95,6 +95,7 @@ FOREIGN = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("foreign", FOREIGN)
 def test_rows_of_other_commands_are_no_nodes(foreign):
     assert_is_lab(read(BOTH + foreign))

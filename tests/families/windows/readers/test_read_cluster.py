@@ -65,6 +65,7 @@ def test_what_is_not_read_is_named_and_points_to_the_script(tmp_path, name, text
     assert "quorate export-script" in caught.value.reason
 
 
+@pytest.mark.slow
 def test_a_cluster_log_past_the_size_limit_is_still_named(tmp_path):
     path = tmp_path / "cluster.log"
     with path.open("wb") as file:
@@ -93,6 +94,7 @@ EXPORTS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "content", "reason"), EXPORTS)
 def test_an_export_is_known_by_its_suffix_or_by_its_content(tmp_path, name, content, reason):
     path = tmp_path / name

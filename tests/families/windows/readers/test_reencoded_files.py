@@ -9,6 +9,8 @@ import pytest
 
 from quorate.families.windows.readers import read_cluster
 
+pytestmark = pytest.mark.slow
+
 FOLDER = pathlib.Path(__file__).parents[3] / "testdata" / "windows"
 LISTS, TABLES, JSON, NATIVE = (
     FOLDER / name

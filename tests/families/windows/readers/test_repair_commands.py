@@ -92,6 +92,7 @@ def lines(decision, cluster=CLUSTER):
     return tuple([*typed(way, steps.shell)] for way in (steps.make, steps.undo))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("decision", "make", "undo"),
     [
@@ -207,6 +208,7 @@ def test_a_new_owner_first_gets_what_it_needs(golden):
     assert [line for line in (*make[2:], *undo) if "By hand" in line] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", WindowsVersion, ids=lambda version: version.value)
 def test_every_change_has_commands_to_make_and_undo_it(version):
     dynamic = version not in {WindowsVersion.WINDOWS_2008, WindowsVersion.WINDOWS_2008_R2}
@@ -251,6 +253,7 @@ HOSTILE = [
 ]
 
 
+@pytest.mark.slow
 @examples(200)
 @given(st.one_of(st.sampled_from(HOSTILE), st.text()))
 def test_a_name_is_one_literal_whatever_is_in_it(name):

@@ -80,6 +80,7 @@ SAID = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("text", "expected"), SAID.items())
 def test_an_invalid_supplement_is_refused_with_its_line(tmp_path, text, expected):
     with pytest.raises(InputError) as refused:

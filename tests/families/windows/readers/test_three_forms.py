@@ -131,6 +131,7 @@ def test_a_witness_in_the_settings_file_is_checked_too(saved, witness, note):
     assert note in {n.id for n in read_cluster(saved("a.ps1", NEW), saved("w.toml", given)).notes}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("commands", "location"),
     [

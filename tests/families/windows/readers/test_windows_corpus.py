@@ -23,6 +23,8 @@ from quorate.families.windows.readers import (
 )
 from tests.sweeping import more
 
+pytestmark = pytest.mark.slow
+
 FOLDER = pathlib.Path(__file__).parents[3] / "testdata" / "windows"
 SIDECARS = (".cluster.toml", ".expected.toml", ".more.toml", ".md")
 EXPORTS = sorted(path for path in FOLDER.iterdir() if not path.name.endswith(SIDECARS))
@@ -100,7 +102,6 @@ def test_what_no_model_reads_makes_claims_unknown(path):
 SMALL = {"disk-only.txt", "print-server-2008-r2.log"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "path",
     [p for p in EXPORTS if p.name in SMALL] + more(p for p in EXPORTS if p.name not in SMALL),

@@ -187,6 +187,7 @@ def test_more_objects_than_any_cluster_has_are_refused(monkeypatch, golden):
     golden(str(error))
 
 
+@pytest.mark.slow
 def test_what_is_longer_than_an_export_is_not_read(tmp_path):
     path = tmp_path / "long.json"
     with path.open("wb") as file:
@@ -195,6 +196,7 @@ def test_what_is_longer_than_an_export_is_not_read(tmp_path):
         read_cluster(path)
 
 
+@pytest.mark.slow
 def test_the_size_limit_applies_to_all_files_of_a_folder_together(tmp_path):
     for name in ("one.json", "two.json"):
         with (tmp_path / name).open("wb") as file:

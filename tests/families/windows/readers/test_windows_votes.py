@@ -92,6 +92,7 @@ SHOWN = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("given", "version", "noted"), SHOWN.values(), ids=SHOWN)
 def test_the_version_is_read_from_whatever_shows_it(given, version, noted):
     imported = read(given)

@@ -21,6 +21,8 @@ from tests.families.windows.recovery.designs import (
     saved,
 )
 
+pytestmark = pytest.mark.slow
+
 NONE, RECENT, UNKNOWN, ALL = "none", "recent-writes", "unknown", "all"
 PAIR = {"M1": "auto", "M2": "auto"}
 MIRROR = """volumes = ["Data"]
@@ -98,7 +100,6 @@ def test_what_is_lost(tmp_path, design, steps, loss):
     assert losses(saved(tmp_path, DESIGNS[design]), steps) == {loss}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("design", DESIGNS)
 def test_the_review_agrees_with_what_if_on_every_single_fault(tmp_path, design):
     path = saved(tmp_path, DESIGNS[design])

@@ -25,7 +25,7 @@ from tests.families.windows.recovery.designs import (
     saved,
 )
 
-pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 PAIR = {"M1": "auto", "M2": "auto"}
 SHORT = 'automatic_failover_set = ["M1", "M2"]'
@@ -89,7 +89,6 @@ def titles(text):
     return [c.title for c in claims_about(read.cluster, read.requirements) if c.name in OF_COPIES]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SOUND)
 def test_a_sound_design_is_recovered(tmp_path, name):
     result = checked(saved(tmp_path, SOUND[name]), DRILL)
@@ -97,7 +96,6 @@ def test_a_sound_design_is_recovered(tmp_path, name):
     assert not any("usable copy" in text or "hosts a" in text for text in result.conditions)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("cause", FLAWED)
 def test_a_flawed_design_fails_for_its_own_reason(tmp_path, cause):
     result = checked(saved(tmp_path, FLAWED[cause]), DRILL)
@@ -146,7 +144,6 @@ def test_the_loss_of_the_main_site_can_be_accepted(tmp_path):
     assert checked(saved(tmp_path, cluster(instance(), entry, Data=LOCAL)), DRILL).exit_code == 0
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("storage", "exit_code"), [(SYNCHRONOUS, 0), (ASYNCHRONOUS, 1)])
 def test_only_a_synchronous_copy_takes_over_by_itself(tmp_path, storage, exit_code):
     path = saved(tmp_path, cluster(instance(), manual=False, Data=storage))
@@ -225,7 +222,6 @@ DRILLS = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("text", "move"), DRILLS, ids=range(len(DRILLS)))
 def test_what_if_recovers_a_role_exactly_if_its_drill_is_proved(tmp_path, text, move):
     path = saved(tmp_path, text)

@@ -50,6 +50,7 @@ def data_of(result):
     return DataAnswer.worst(result.losses.values())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("text", "step", "loss"), CASES.values(), ids=CASES)
 def test_only_a_forced_failover_loses_writes(text, step, loss):
     for result in answer(text, step).outcomes:

@@ -143,6 +143,7 @@ def test_a_cell_has_one_word_that_the_legend_explains(cell, word):
     assert set(Matrix("nothing runs", (row,)).legend) == {"runs", word}
 
 
+@pytest.mark.slow
 def test_a_run_that_refutes_a_certain_stop_is_not_titled_as_survival(golden):
     text = 'version = "2019"\nnodes = ["N1", "N2"]\nquorum.mode = "node-majority"'
     claim = stops_after(survives_in_a_row(parse_native(text, "c.toml").cluster, 1))

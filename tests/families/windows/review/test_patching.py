@@ -72,6 +72,7 @@ def drained(name: str, outcome: Outcome, *, run: bool = False) -> Result:
     return result("can-be-drained", outcome, WrittenRun() if run else None, about=name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("found", "outcome", "verdict", "said"),
     [

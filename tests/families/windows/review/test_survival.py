@@ -98,6 +98,7 @@ def test_two_faults_say_who_waits_where_the_cluster_stops(rows, golden):
     golden(after(rows, "the site Y fails", "the site X fails"))
 
 
+@pytest.mark.slow
 def test_of_two_sides_each_is_named_that_may_run_on_after_two_faults(golden):
     nodes = tuple(Node(name, site=site) for name, site in zip("ABCD", "XXYY", strict=True))
     cloud = Witness("Azure", WitnessKind.CLOUD, ("A", "B", "C", "D"))
@@ -120,6 +121,7 @@ def test_two_faults_name_the_groups_that_neither_alone_leaves_without_a_node(row
     assert after_west[crash].without == after[west].without == ""
 
 
+@pytest.mark.slow
 def test_no_takeover_is_reported_where_it_is_unknown(golden):
     nodes = tuple(Node(name, site=site) for name, site in zip("ABCD", "XXYY", strict=True))
     cloud = Witness("Azure", WitnessKind.CLOUD, ("A", "B", "C", "D"))
@@ -144,6 +146,7 @@ def test_what_several_things_share_is_one_fault_with_its_name(golden):
     golden(text)
 
 
+@pytest.mark.slow
 def test_each_run_that_stops_the_cluster_can_be_replayed_elsewhere():
     cluster = Cluster("c", tuple(map(Node, "ABC")), NodeMajority())
     rack = Exposure(risks=(Risk("Rack 1", nodes=("A", "B")),))
@@ -164,6 +167,7 @@ def test_of_alike_nodes_the_second_fault_befalls_another_one():
     )
 
 
+@pytest.mark.slow
 def test_the_second_crash_hits_another_node_also_where_a_connection_shares_the_row(golden):
     """With a storage pool, a crash and the loss of a connection have the same effect."""
     nodes = tuple(map(Node, "ABC"))
@@ -229,6 +233,7 @@ resources = ["Job"]
 """
 
 
+@pytest.mark.slow
 def test_a_possible_owner_without_the_address_of_a_group_does_not_take_it_over(golden):
     """One of the two possible owners cannot bring the address online. Without the other one the
     group is down, whatever the reason."""
@@ -243,6 +248,7 @@ def test_a_possible_owner_without_the_address_of_a_group_does_not_take_it_over(g
     golden(then["M1 or M2 is stopped cleanly"])
 
 
+@pytest.mark.slow
 def test_a_group_whose_data_is_lost_is_not_taken_over(golden):
     then = consequences(TWO_SUBNETS)
     golden(then["the site Madrid fails"])
@@ -269,6 +275,7 @@ def test_two_faults_that_stop_it_only_at_once_are_called_so():
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("risks", "groups", "pool", "said"),
     [

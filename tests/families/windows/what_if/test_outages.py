@@ -9,6 +9,7 @@ STUCK, MOVING = instance("Stuck", "Disk", owners="M1"), group(M1="auto", M2="aut
 POOL = 'pool = "P"\nvolumes = ["V"]\nvirtual_disks = [{ name = "V", resiliency = "simple" }]'
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "step"),
     [

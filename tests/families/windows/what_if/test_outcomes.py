@@ -17,10 +17,11 @@ from quorate.system.evaluate import evaluator
 from tests.families.windows.what_if.clusters import answer, cluster_file, running
 from tests.sweeping import TIMES
 
+pytestmark = pytest.mark.slow
+
 YES, NO, EITHER = {True}, {False}, {True, False}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "witness", "row"),
     [
@@ -111,7 +112,6 @@ SCENARIOS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_a_documented_scenario_has_exactly_its_outcomes(name):
     text, steps, expected = SCENARIOS[name]
@@ -174,7 +174,6 @@ ORDERED = '[[groups]]\nname = "R"\nresources = ["r"]\npreferred_owners = ["B", "
 ONLY_A = '[[groups]]\nname = "R"\nresources = [{name = "r", possible_owners = ["A"]}]\n'
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "role", "steps", "owners", "online"),
     [
@@ -241,7 +240,6 @@ def unrestricted(cluster, steps):
     return {"+".join(sorted("".join(sorted(nodes)) for nodes in end)) for end in ends}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(8 * TIMES))
 def test_random_steps_have_the_outcomes_of_the_unrestricted_model(seed):
     pick = random.Random(seed)

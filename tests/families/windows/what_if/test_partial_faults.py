@@ -69,6 +69,7 @@ def holds(path, name):
     return {"proved": True, "refuted": False}[result.verdict]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "steps", "expected"),
     [
@@ -169,6 +170,7 @@ def test_only_storage_or_fencing_stops_a_thawed_owner(
         assert not any(outcome.violations for outcome in ask(path, harmless).outcomes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("resources", "steps", "owners", "online"),
     [

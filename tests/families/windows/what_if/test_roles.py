@@ -35,6 +35,7 @@ def first_role(text, steps):
     return "".join(outcome.services[0].nodes), outcome.services[0].runs
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("steps", ["drain A", "fail G0", "crash A; start A"])
 def test_enforced_anti_affinity_keeps_a_role_off_its_peers_node(steps):
     assert first_role(rivals("AB"), steps) == ("A", steps != "fail G0")

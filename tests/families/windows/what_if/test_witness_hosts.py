@@ -27,6 +27,7 @@ def test_the_outcome_depends_on_the_node_of_the_guest():
     assert result.depends_on == ["where the witness's file server FS runs"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", ["crash A", "isolate A", "lose-site East", "split East West"])
 def test_the_outcomes_are_those_of_a_witness_on_each_node(step):
     fixed = (cluster_file("AB CD", "share", on=f'on_node = "{node}"') for node in "ABCD")
