@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import math
 import time
 
 import pytest
@@ -11,7 +12,10 @@ from quorate.analysis.verify import verify
 from quorate.checker.any_size import AnySizeProver
 from quorate.checker.batch import Clock, decide_batch
 from quorate.checker.claim_files import load_claims, queries_of
+from quorate.checker.completion import complete_results
 from quorate.checker.decide import Checker
+from quorate.checker.specs.explicit_batch import CHECKING
+from quorate.checker.specs.python_checker import PythonChecker
 
 pytestmark = pytest.mark.slow
 
@@ -115,6 +119,48 @@ def test_damaged_hints_are_replaced(decide, tmp_path, source, verdict):
 def test_an_unwritable_folder_loses_no_verdict(decide, tmp_path, source, verdict):
     (tmp_path / "hints").write_text("This file is in the way.")
     assert verdicts(decide(source)) == [verdict] * 2
+
+
+ENDLESS = """
+import quorate as q
+
+class Log(q.Spec):
+    entries: list[bool] = []
+    written: int = 0
+
+    @q.action
+    def write(self, entry: bool) -> None:
+        self.entries.append(entry)
+        self.written += 1
+
+    @q.always
+    def counted(self) -> bool:
+        return self.written == len(self.entries)
+"""
+
+
+def test_a_proved_spec_is_searched_only_briefly_until_its_hint_fails(tmp_path, monkeypatch):
+    budgets, search = [], PythonChecker.search
+
+    def recorded(checker, seconds, most_calls=None, **options):
+        budgets.append(most_calls or math.inf)
+        search(checker, seconds, most_calls, **options)
+
+    def run(source, name):
+        budgets.clear()
+        (tmp_path / name).write_text(source)
+        queries = queries_of(load_claims(tmp_path / name))
+        results = decide_batch(queries, 20, certify=True, hints=tmp_path / "hints")
+        return verdicts(complete_results([*results]))
+
+    monkeypatch.setattr(PythonChecker, "search", recorded)
+    first = run(ENDLESS, "first.py")
+    assert first[0] == "proved"
+    assert max(budgets) > CHECKING
+    assert run(ENDLESS, "second.py") == first
+    assert max(budgets) == CHECKING
+    rare_bug = ENDLESS.replace("+= 1", "+= 2 if self.written == 11 and all(self.entries) else 1")
+    assert run(rare_bug, "third.py")[0] == "refuted"
 
 
 def test_a_hint_that_times_out_leaves_the_search_its_full_time(monkeypatch):

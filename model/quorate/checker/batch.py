@@ -136,7 +136,9 @@ def decide_batch(
         sizes = SizeSearch(model, queries, seconds, built)
     if isinstance(scenario := queries[0].claim.scenario, SpecScenario):
         bounds = Bounds(scenario, queries, explicit, decide_other, seconds, built)
-        ungrounded = UngroundedBatch(scenario, explicit, prove_in) if explicit else None
+        hinted = [query for query in queries if hints and Hint(hints, query).exists]
+        if explicit:
+            ungrounded = UngroundedBatch(scenario, explicit, prove_in, hinted=hinted)
     for query in queries:
         hint = Hint(hints, query) if hints else None
         if isinstance(model, AnySizeModel):

@@ -84,21 +84,25 @@ class Hint:
         return sha256(checker.stored.text + asked)
 
     @property
-    def _file(self) -> Path:
+    def file(self) -> Path:
         claim = self.query.claim
         name = sha256(json.dumps([claim.subject.name, system_name(claim), self.query.title]))
         return self.folder / f"{name[:24]}.json.gz"
 
+    @property
+    def exists(self) -> bool:
+        return os.path.exists(self.file)
+
     def _read(self) -> Any:
         # The checksum of gzip protects what no solver checks, such as the names of lemmas.
-        return json.loads(gzip.decompress(self._file.read_bytes()))
+        return json.loads(gzip.decompress(self.file.read_bytes()))
 
     def _write(self, **data: object) -> None:
         self.folder.mkdir(parents=True, exist_ok=True)
-        draft = self._file.with_suffix(f".{os.getpid()}.part")
+        draft = self.file.with_suffix(f".{os.getpid()}.part")
         try:
             draft.write_bytes(gzip.compress(json.dumps(data).encode(), compresslevel=1))
-            draft.replace(self._file)
+            draft.replace(self.file)
         finally:
             draft.unlink(missing_ok=True)
 

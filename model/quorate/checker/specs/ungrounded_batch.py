@@ -4,9 +4,8 @@ The search gets all its time first, unless the state seems to grow without end.
 """
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 
 from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Expectation
@@ -14,6 +13,7 @@ from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.specs.claims import spec_claim
 from quorate.checker.specs.explicit_batch import (
+    CHECKING,
     SHARE,
     ExplicitBatch,
     finished,
@@ -42,6 +42,9 @@ class UngroundedBatch:
     search: ExplicitBatch
     prove: Callable[[Query, AnySizeModel, float], Result]
     _error_proofs: dict[AnySizeModel, Result] = field(default_factory=dict)
+    _grows_after: dict[int, bool] = field(default_factory=dict)
+    hinted: Collection[Query] = field(default=(), kw_only=True)
+    """The queries for which an earlier run has left a hint."""
 
     def decide(self, query: Query) -> Result:
         started = time.monotonic()
@@ -49,18 +52,16 @@ class UngroundedBatch:
 
     def _decided(self, query: Query) -> Result:
         scenario, search, proof = self.scenario, self.search, None
-        if self._seems_endless and search.python.has_run_out:
+        if (recalled := self._from_hints(query)) and not recalled.is_undecided:
+            return recalled
+        if self._seems_endless(_BEFORE_INVARIANTS):
             if not (result := search.result(query)).is_undecided:
                 return result
-            model = scenario.general_model or scenario.ungrounded_model
-            proof = self._by_invariants(query, model, SHARE * search.seconds)
+            proof = recalled or self._first_proof(query)
             if proof and not proof.is_undecided:
                 return proof
-            if query.claim.is_warning and (spec := scenario.ungrounded_model.whole_spec):
-                proof = without_deadlock(query, spec, scenario.ungrounded_model.fixed)
-                return search.translations.applied_to(proof or result, scenario.ungrounded_model)
             if query.expectation is Expectation.OPEN:  # A warning is not worth the whole search.
-                return result
+                return proof if proof and query.claim.is_warning else result
         result = search.searched_up_to(query, search.seconds, walks=True)
         if not (is_open(result) and search.python.has_run_out):
             return result
@@ -68,13 +69,32 @@ class UngroundedBatch:
             proof = self._by_invariants(query, scenario.ungrounded_model, search.seconds / 4)
         return self._combined(result, proof) if proof else result
 
-    @cached_property
-    def _seems_endless(self) -> bool:
+    def _from_hints(self, query: Query) -> Result | None:
+        """Search only briefly if an earlier run has left invariants, which are checked again."""
+        if not (self.hinted and self._seems_endless(CHECKING)):
+            return None
+        if not (result := self.search.result(query)).is_undecided:
+            return result
+        return self._first_proof(query) if query in self.hinted or query.claim.is_warning else None
+
+    def _seems_endless(self, calls: int) -> bool:
+        """Whether the state still grows after a search of this many calls."""
         if self.scenario.instance.spec.__violates__:
             return False
-        self.search.begins()
-        self.search.python.search(countdown(self.search.seconds / 16), _BEFORE_INVARIANTS)
-        return self.search.python.seems_endless()
+        python = self.search.python
+        if calls not in self._grows_after:
+            self.search.begins()
+            python.search(countdown(self.search.seconds / 16), calls)
+            self._grows_after[calls] = python.seems_endless()
+        return self._grows_after[calls] and python.has_run_out
+
+    def _first_proof(self, query: Query) -> Result | None:
+        model = self.scenario.ungrounded_model
+        if query.claim.is_warning and model.whole_spec:
+            proof = without_deadlock(query, model.whole_spec, model.fixed)
+            return proof and self.search.translations.applied_to(proof, model)
+        easiest = self.scenario.general_model or model
+        return self._by_invariants(query, easiest, SHARE * self.search.seconds)
 
     def _by_invariants(
         self, query: Query, model: AnySizeSpecModel, seconds: float
