@@ -78,6 +78,9 @@ class Families:
         family = family_named(data["family"]) if "family" in data else default_family()
         scope = FaultScope.from_json(data[_SCOPE]) if _SCOPE in data else None
         scenario = with_scope(family.decode(data), scope)
+        own = {m.name: m for claim in self.own if claim.scenario == scenario for m in claim.mutants}
+        if broken in own:
+            return scenario, own[broken]
         return scenario, family.mutant(scenario, broken) if broken else None
 
     def claims(self, scenario: Scenario) -> Iterator[Claim]:

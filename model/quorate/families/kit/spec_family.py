@@ -1,6 +1,5 @@
 """The base class for families that consist of a reader, a spec, properties and explanations."""
 
-import re
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
@@ -25,6 +24,7 @@ from quorate.families.kit.doubt_scope import NO_LOST_WRITE, is_among
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.kit.fault_actions import actions_for
 from quorate.families.kit.incident import Incident
+from quorate.families.kit.mutants import as_clause, mutant_of
 from quorate.families.kit.narration import Diagnosis, Narrator
 from quorate.families.kit.partial import wording as partial_wording
 from quorate.families.kit.partial.problem import (
@@ -58,7 +58,7 @@ from quorate.families.kit.supplement import KEYS, Table, supplemented
 from quorate.families.kit.takeovers import FromAnyStart
 from quorate.families.kit.what_if import starting
 from quorate.report.text.what_if import Violation, WhatIf
-from quorate.spec.instance import SpecInstance, summary
+from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.spec.language import Role
 from quorate.text import capital
@@ -297,10 +297,7 @@ class SpecFamily(ClusterFamily[_C]):
         configuration's conditions. `parts` are passed to `Claim`.
         """
         scenario = ClusterScenario(type(self), config, faults or Faults())
-        broken = tuple(
-            scenario.mutant(_in_capitals(rule.__name__), _as_clause(summary(rule)), rule)
-            for rule in mutants
-        )
+        broken = tuple(mutant_of(scenario, rule) for rule in mutants)
         parts = {"shown": Shown(self.name, method), **parts}
         claim = spec_claim(scenario, method, cover, mutants=broken, **parts)
         if is_covered(claim.name, (NO_LOST_WRITE,), self.property_types):
@@ -309,7 +306,7 @@ class SpecFamily(ClusterFamily[_C]):
             is_among, claim, cluster=config, faults=scenario.faults, types=self.property_types
         )
         doubts = (s.reason for s in config.unmodelled if s.only_spoils and covers(s.claims))
-        claim = replace(claim, sentence=_as_clause(claim.sentence), doubt=next(doubts, claim.doubt))
+        claim = replace(claim, sentence=as_clause(claim.sentence), doubt=next(doubts, claim.doubt))
         conditions = [
             *conditions,
             *(c.what for c in config.conditions if covers(c.claims)),
@@ -617,13 +614,3 @@ def _why_unusable(cluster: Cluster) -> str | None:
     if len({name.casefold() for name in cluster.names}) < len(cluster.nodes):
         return "two nodes have the same name; give each node a unique name"
     return None
-
-
-def _in_capitals(name: str) -> str:
-    return re.sub(r"(?<=[a-z])(?=[A-Z])", "_", name).upper()
-
-
-def _as_clause(sentence: str) -> str:
-    """Turn a sentence into a clause, keeping the capitals of a leading abbreviation."""
-    sentence = sentence.removesuffix(".")
-    return sentence if sentence[1:2].isupper() else sentence[:1].lower() + sentence[1:]
