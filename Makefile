@@ -14,6 +14,10 @@ SPHINX := $(VENV)/.sphinx
 # This file records that make compare has the clusters that the tests build.
 SAVED_INPUTS := build/compare/inputs/.saved
 
+# The second file records when make verify-all last wrote every certificate.
+CERTIFICATES := proofs/certificates
+CERTIFIED := build/.certified
+
 INSTALL := $(VENV)/bin/python -m pip install --quiet --constraint .ci/constraints.txt
 
 # One process for each core. Tests of the same file share a process, and their fixtures. Files keep
@@ -30,53 +34,80 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo verify recheck recheck-sample lint test test-slow test-all golden compare test-external types-windows sweep fuzz compiler-mutants oracles takeovers test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
+.PHONY: help demo verify verify-rest verify-all hints recheck recheck-sample lint test test-slow test-rest test-all golden compare test-external types-windows sweep fuzz compiler-mutants oracles takeovers test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
+
+define HELP
+First steps
+  make demo              check, compare and draw Windows clusters; writes build/demo/
+  make verify            prove each cluster property and four protocols; draws build/gallery/
+  make test              lint, types and the fast tests; MARKS=EXPRESSION selects others
+  make docs              build the manual; open build/site/index.html
+
+Proofs
+  make verify-all        check all of proofs/, write the certificates and refresh diagrams/
+  make verify-rest       only what make verify leaves out; run it after make verify
+  make diagrams          verify-all, and search again for the fix in every diagram
+  make hints             search for every proof again, and keep hints for the costliest
+  make recheck           confirm the certificates in fresh solvers
+  make recheck-sample    the same for a sample of the small certificates
+  make mutants           break the Windows models, and count the mutants that are killed
+
+Tests
+  make lint              ruff and mypy
+  make test-slow         the slow tests
+  make test-external     the tests that need a browser, PowerShell, Dask, Helm or fence agents
+  make test-rest         the slow and external tests
+  make test-all          the fast, slow and external tests
+  make golden            regenerate the golden files and the transcripts in the manual
+  make oracles           compare the models with the real programs that are installed
+
+Long runs
+  make sweep             new random examples, all rows of long tables, and more tests under spawn
+  make fuzz              only the generated specs of the sweep; ONLY=any_size selects tests
+  make compiler-mutants  break the spec compiler; count what the comparison with CPython catches
+  make takeovers         compare the estimated waits with real takeovers; TAKEOVERS=--help
+  make compare           list the answers that differ from BASE=COMMIT; ONLY=REGEX selects inputs
+  make bench             run the benchmarks; BENCH=--write updates benchmarks/README.md
+  make bench-peers       measure quorate beside TLC, ABC, mypyvy and Spacer; PEERS=--help
+
+Platforms and packaging
+  make types-windows     check the types as on Windows
+  make test-spawn        the tests marked spawn, with processes started as on Windows
+  make lowest            try the lowest versions that pyproject.toml allows
+  make newest            try the newest versions, on the Python that PYTHON names
+  make wheel             build the packages, and try the wheel in a fresh environment
+  make clean             remove everything that was built, including the environment
+
+PYTHON=... chooses the interpreter, python3 by default.
+endef
 
 help:
-	@echo 'make demo      check, compare and draw Windows clusters; writes build/demo/'
-	@echo 'make verify    check every property in proofs/ and draw build/gallery/;'
-	@echo '               refreshes the diagrams that diagrams/README.md shows;'
-	@echo '               build/verify.txt has one line for each query'
-	@echo 'make diagrams  the same, and search again for the fix in every diagram'
-	@echo 'make recheck   confirm the certificates of make verify in fresh solvers'
-	@echo 'make recheck-sample  the same for a sample of the small certificates'
-	@echo 'make lint      ruff and mypy'
-	@echo 'make test      lint, types and the fast tests; MARKS=EXPRESSION selects others'
-	@echo 'make test-slow the slow tests'
-	@echo 'make test-all  the fast, slow and external tests, as CI runs them'
-	@echo 'make golden    regenerate the golden files and the transcripts in the manual'
-	@echo 'make compare BASE=COMMIT  list the answers that differ from a commit; ONLY=REGEX selects inputs'
-	@echo 'make test-external  the tests that need a browser, PowerShell, Dask, Helm or fence agents'
-	@echo 'make types-windows  check the types as on Windows'
-	@echo 'make sweep     new random examples, all rows of long tables, and more tests under spawn'
-	@echo 'make fuzz      only the generated specs of the sweep; ONLY=any_size selects tests'
-	@echo 'make compiler-mutants  break the spec compiler, and count what the comparison with CPython catches'
-	@echo 'make oracles   compare the models with the real programs that are installed'
-	@echo 'make takeovers compare the estimated waits with real takeovers; TAKEOVERS=--help'
-	@echo 'make test-spawn  the tests marked spawn, with processes started as on Windows'
-	@echo 'make docs      build the manual and the API reference; open build/site/index.html'
-	@echo 'make wheel     build the packages, and try the wheel in a fresh environment'
-	@echo 'make lowest    try quorate with the lowest versions that pyproject.toml allows'
-	@echo 'make newest PYTHON=...  try quorate on the newest Python, with the newest versions'
-	@echo 'make bench     run the benchmarks; BENCH=--write updates benchmarks/README.md'
-	@echo 'make bench-peers  measure quorate beside TLC, ABC, mypyvy and Spacer; PEERS=--help'
-	@echo 'make mutants   break the models on purpose, and print how many mutants are killed'
-	@echo 'make clean     remove everything that was built, including the environment'
-	@echo
-	@echo 'PYTHON=... chooses the interpreter, python3 by default.'
+	@: $(info $(HELP))
 
 demo: $(RUNTIME)
 	@rm -rf build/demo
 	@$(VENV)/bin/python proofs/demo/run.py build/demo
 
-# The slowest proofs take a third of the default time limit, which a busy machine could exceed.
+# With CERTIFY=yes, verify and verify-rest together write the certificates of verify-all.
 verify: $(RUNTIME)
-	$(VENV)/bin/quorate verify proofs --timeout 240 -o build/gallery --certificates proofs/certificates \
-		--hints build/hints --table build/verify.txt --junit build/verify.xml
-	$(VENV)/bin/python diagrams/draw.py $(REDRAW)
+	$(VENV)/bin/python -m proofs.runner $@ $(if $(CERTIFY),--certificates $(CERTIFICATES))
+
+verify-rest: $(RUNTIME)
+	$(VENV)/bin/python -m proofs.runner $@ --certificates $(CERTIFICATES)
+	@$(VENV)/bin/python diagrams/draw.py
+
+verify-all: $(RUNTIME)
+	$(VENV)/bin/python -m proofs.runner $@ --certificates $(CERTIFICATES)
+	@$(VENV)/bin/python diagrams/draw.py $(REDRAW)
+	@touch $(CERTIFIED)
 
 diagrams: REDRAW = --all
-diagrams: verify
+diagrams: verify-all
+
+# Without certificates, a spec may be proved by a search, which leaves no hint.
+hints: $(RUNTIME)
+	rm -rf build/hints
+	$(VENV)/bin/python -m proofs.runner $@ --certificates $(CERTIFICATES)
 
 docs: $(SPHINX)
 	rm -rf build/site
@@ -93,6 +124,9 @@ test: lint
 
 test-slow: $(READY)
 	$(PYTEST) -m 'slow and not (swept or external)'
+
+test-rest: $(READY)
+	$(VENV)/bin/python -m tests.in_parts build/times/$@.xml -m '(slow or external) and not swept'
 
 test-all: $(READY)
 	$(VENV)/bin/python -m tests.in_parts build/times/$@.xml -m 'not swept'
@@ -171,13 +205,17 @@ lowest:
 newest:
 	"$(PYTHON)" tests/other_versions.py newest
 
-# Confirms the certificates of make verify with every installed solver, against the claims.
+# Confirms the certificates with every installed solver, against the claims.
 recheck: $(READY)
-	$(VENV)/bin/quorate recheck proofs/certificates --against proofs --complete --timeout 240 -q
+	@[ -d $(CERTIFICATES) ] && [ -f $(CERTIFIED) ] && \
+		[ -z "$$(find model proofs -type f ! -name '*.pyc' -newer $(CERTIFIED))" ] || \
+		$(MAKE) verify-all
+	$(VENV)/bin/quorate recheck $(CERTIFICATES) --against proofs --complete --timeout 240 -q
 
 recheck-sample: $(READY)
+	@[ -d $(CERTIFICATES) ] || $(MAKE) verify-all
 	rm -rf build/sample
-	$(VENV)/bin/python -m tests.certificate_sample proofs/certificates build/sample
+	$(VENV)/bin/python -m tests.certificate_sample $(CERTIFICATES) build/sample
 	$(VENV)/bin/quorate recheck build/sample --against proofs --timeout 240 -q
 
 bench: $(READY)

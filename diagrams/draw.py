@@ -1,17 +1,20 @@
 """Draws the gallery's diagrams of clusters as a user would with `--diagram`, and copies the others.
 
-Run this after `quorate verify` has written build/gallery. With `--all`, no diagram is skipped.
+Run this after `make verify` has written build/gallery. With `--all`, no diagram is skipped.
 """
 
 import hashlib
 import re
 import shlex
 import shutil
-import subprocess
 import sys
 import tempfile
+from contextlib import chdir
 from pathlib import Path
 
+from click.testing import CliRunner
+
+from quorate import cli
 from quorate.drawing.layout import svg
 
 HERE = Path(__file__).parent
@@ -28,6 +31,10 @@ DIAGRAMS = {
     "no-start": (CLUSTERS, "check one-subnet.toml --property comes-back-after-crash"),
     "no-failback": (CLUSTERS, "check no-failback.toml --property can-fail-back"),
     "forced-quorum": (DEMO, "what-if east.toml 'cut East West' 'force HV3'"),
+    "survives-cut--one-dead-link": (
+        PROOFS,
+        "check incidents/one-dead-link --property survives-cut",
+    ),
 }
 
 WITH_FIXES = {
@@ -57,44 +64,46 @@ WITH_FIXES = {
         "pacemaker/early-mount.crm",
         "online-needs-dependencies",
     ),
-    "survives-cut--one-dead-link": ("incidents/one-dead-link", "survives-cut"),
     "survives-site-1--standby-in-same-site": ("databases/standby-in-same-site", "survives-site(1)"),
     "survives-site-1--two-zones": ("databases/two-zones", "survives-site(1)"),
 }
 """The input and the property for each diagram that `verify` draws too, but without a fix."""
 
 
-def draw(name: str, folder: Path, command: str, scratch: Path, stamp: str = "") -> None:
-    dot = scratch / f"{name}.dot"
-    arguments = [sys.executable, "-m", "quorate", *shlex.split(command), "--diagram", str(dot)]
-    run = subprocess.run(arguments, cwd=folder, capture_output=True, text=True, check=False)
-    if not dot.exists():
-        sys.exit(f"quorate {command} drew nothing:\n{run.stdout}{run.stderr}")
-    # Files under version control must not depend on the installed Graphviz.
-    picture = svg(dot.read_text(encoding="utf-8"), embedded=True)
-    (HERE / f"{name}.svg").write_text(picture + stamp, encoding="utf-8", newline="\n")
+def dot_of(folder: Path, command: str) -> str:
+    """Run a quorate command in this process, and return the source of its diagram."""
+    with tempfile.TemporaryDirectory() as scratch, chdir(folder):
+        dot = Path(scratch, "diagram.dot")
+        run = CliRunner().invoke(cli.main, [*shlex.split(command), "--diagram", str(dot)])
+        if not dot.exists():
+            sys.exit(f"quorate {command} drew nothing:\n{run.output}")
+        return dot.read_text(encoding="utf-8")
 
 
-def draw_with_fix(name: str, scratch: Path) -> None:
+def draw(name: str, folder: Path, command: str, without_fix: str) -> None:
     """Draw a diagram if its counterexample has changed, because the search for a fix is slow."""
-    digest = hashlib.sha256((VERIFIED / f"{name}.dot").read_bytes()).hexdigest()
+    digest = hashlib.sha256(without_fix.encode()).hexdigest()
     stamp, kept = f"<!-- counterexample {digest[:16]} -->\n", HERE / f"{name}.svg"
     if "--all" in sys.argv or not (kept.exists() and stamp in kept.read_text(encoding="utf-8")):
-        path, title = WITH_FIXES[name]
-        draw(name, PROOFS, shlex.join(["check", path, "--property", title]), scratch, stamp)
+        # Files under version control must not depend on the installed Graphviz.
+        picture = svg(dot_of(folder, command), embedded=True)
+        kept.write_text(picture + stamp, encoding="utf-8", newline="\n")
 
 
 def main() -> None:
     shutil.copy(VERIFIED / "runs.txt", HERE)
     page = (HERE / "README.md").read_text(encoding="utf-8")
-    with tempfile.TemporaryDirectory() as scratch:
-        for name in re.findall(r"\(([a-z0-9-]+)\.svg\)", page):
-            if name in DIAGRAMS:
-                draw(name, *DIAGRAMS[name], Path(scratch))
-            elif name in WITH_FIXES:
-                draw_with_fix(name, Path(scratch))
-            else:
-                shutil.copy(VERIFIED / f"{name}.svg", HERE)
+    for name in re.findall(r"\(([a-z0-9-]+)\.svg\)", page):
+        if name in DIAGRAMS:
+            folder, command = DIAGRAMS[name]
+            quick_command = f"{command} --no-fixes" if command.startswith("check") else command
+            draw(name, folder, command, dot_of(folder, quick_command))
+        elif name in WITH_FIXES:
+            path, title = WITH_FIXES[name]
+            command = shlex.join(["check", path, "--property", title])
+            draw(name, PROOFS, command, (VERIFIED / f"{name}.dot").read_text(encoding="utf-8"))
+        else:
+            shutil.copy(VERIFIED / f"{name}.svg", HERE)
 
 
 if __name__ == "__main__":

@@ -228,7 +228,8 @@ def answers(reading, part):
 def every_input():
     for pattern in INPUTS:
         for path in sorted(Path().glob(pattern)):
-            if not path.name.endswith((".with.toml", ".md")):
+            is_claim_file = path.suffix == ".py" and path.parent.name != "specs"
+            if not (is_claim_file or path.name.endswith((".with.toml", ".md"))):
                 yield Input(path, (path,))
     for file in sorted(OUTPUT.glob("inputs/*/arguments.json")):
         saved, files = json.loads(file.read_bytes()), file.parent / "files"

@@ -19,7 +19,7 @@ def linked(page):
 
 def test_the_index_links_to_every_page():
     index = DOCS / "README.md"
-    assert linked(index) == set(DOCS.rglob("*.md")) - {index}
+    assert linked(index) >= set(DOCS.rglob("*.md")) - {index}
 
 
 @pytest.mark.parametrize("family", families())

@@ -7,23 +7,27 @@ from pathlib import Path
 import pytest
 
 import quorate
+from proofs.runner import summary
+from proofs.runner.quick import PROOFS, family_of, gallery_names, property_of, quick_claims
 from quorate.analysis.examples import cluster_examples, files_of
 from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim, Expectation
-from quorate.checker.claim_files import load_claims, queries_of
+from quorate.checker.claim_files import claims_with_files, queries_of
 from quorate.checker.query import Query, QueryKind
 from quorate.families.glossary.properties import VARIANTS, sections
 from quorate.families.kit.partial.spec import PartialFaults
 from quorate.families.windows import groups, membership
 from quorate.families.windows.claims import claims_about
+from quorate.families.windows.config import QUORUM_RULES
 from quorate.families.windows.groups.claims.catalogue import unfair
+from quorate.families.windows.membership.claims.any_size import AnySizeScenario
 from quorate.families.windows.names import MISTAKES, in_any_reading
 from quorate.families.windows.readers import Imported, read_cluster
 from quorate.families.windows.recovery import model as recovery
+from quorate.report.files.labels import labels
+from quorate.report.files.pictures import picture_name
 
 pytestmark = pytest.mark.slow
-
-PROOFS = Path(__file__).parents[1] / "proofs"
 
 ANY_FAMILY = "*"
 DATABASES = ("etcd", "patroni", "sentinel")
@@ -75,18 +79,19 @@ LARGE_CLUSTER_SUFFIX = "-but-of-sites"
 
 
 @cache
+def all_claims() -> dict[Claim, Path]:
+    return claims_with_files(PROOFS)
+
+
+@cache
 def claims() -> tuple[Claim, ...]:
     """Return the claims that `make verify` checks."""
-    return tuple(load_claims(PROOFS))
-
-
-def bare_name(claim: Claim) -> str:
-    return claim.name.partition("(")[0]
+    return tuple(quick_claims(all_claims()))
 
 
 def matches(claim: Claim, family: str, pattern: str) -> bool:
     own = getattr(claim.scenario, "family", None)
-    return own is not None and fnmatchcase(own, family) and fnmatchcase(bare_name(claim), pattern)
+    return own is not None and fnmatchcase(own, family) and fnmatchcase(property_of(claim), pattern)
 
 
 def is_demonstrated(claim: Claim) -> bool:
@@ -112,7 +117,7 @@ def missing(required: set[tuple[str, str]]) -> set[tuple[str, str]]:
 def pattern_of(claim: Claim) -> str:
     """Return the name in the reference, where a sequence of faults counts as an argument."""
     sequence = "survives-*-then-*"
-    return sequence if fnmatchcase(bare_name(claim), sequence) else bare_name(claim)
+    return sequence if fnmatchcase(property_of(claim), sequence) else property_of(claim)
 
 
 def test_every_property_of_the_reference_is_proved():
@@ -157,6 +162,24 @@ def test_the_spec_for_partial_faults_has_a_proof(family):
     assert any(issubclass(scenario.instance.spec, PartialFaults) for scenario in scenarios)
 
 
+def test_split_brain_is_proved_in_each_quorum_mode_for_an_example_and_for_any_size():
+    own = [c for c in claims() if (family_of(c), c.name) == ("windows", "no-split-brain")]
+    general = {c for c in own if isinstance(c.scenario, AnySizeScenario)}
+    assert {claim.scenario.example.rule for claim in general} == set(QUORUM_RULES)
+    assert {claim.subject.rule for claim in own if claim not in general} == set(QUORUM_RULES)
+
+
+def test_every_diagram_of_the_gallery_is_drawn():
+    label_of = labels(claim.subject for claim in all_claims()).__getitem__
+    assert set(gallery_names()) <= {picture_name(query, label_of) for query in queries_of(claims())}
+
+
+def test_every_line_of_the_summary_has_claims():
+    subjects = {*summary.OF_WINDOWS, *summary.OF_OTHERS}
+    assert set(map(summary.subject_of, claims())) == subjects
+    assert not missing({(one.family, name) for one in subjects for name in one.properties})
+
+
 @cache
 def windows_clusters() -> list[Imported]:
     return [read_cluster(file) for file in sorted(PROOFS.glob("clusters/**/*.toml"))]
@@ -164,7 +187,7 @@ def windows_clusters() -> list[Imported]:
 
 def windows_mutants() -> list[Query]:
     windows = membership.MembershipScenario | groups.GroupsScenario | recovery.RecoveryScenario
-    queries = queries_of(claim for claim in claims() if isinstance(claim.scenario, windows))
+    queries = queries_of(claim for claim in all_claims() if isinstance(claim.scenario, windows))
     return [query for query in queries if query.kind is QueryKind.MUTANT]
 
 
@@ -197,7 +220,7 @@ def title(query: Query) -> str:
 
 
 def test_a_membership_mutant_refutes_its_claim():
-    """As `make verify` finds for each of them; here one in eight is tried."""
+    """As `make verify-all` finds for each of them; here one in eight is tried."""
     of = membership.MembershipScenario
     for query in [q for q in windows_mutants() if isinstance(q.claim.scenario, of)][::8]:
         (result,) = decide_batch([query], 600.0, certify=False)

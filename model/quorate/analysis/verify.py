@@ -1,18 +1,20 @@
 """Checks the properties in claim files, with their mutants and covers."""
 
-from collections.abc import Mapping
-from dataclasses import replace
+from collections.abc import Callable, Container, Mapping, Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
 from quorate.analysis.check import Show, file_labels, ignore
 from quorate.analysis.loading import AnyPath, optional_path
+from quorate.checker.claim import Claim
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.files import require_input
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection, solve
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.guards import unneeded_guards
+from quorate.errors import InputError
 from quorate.report.files.certificates import write_certificates
 from quorate.report.files.gallery import refuse_others_page, write_gallery
 from quorate.report.files.output import as_far_as_possible
@@ -20,6 +22,17 @@ from quorate.report.files.writing import refuse_unwritable, refuse_unwritable_fi
 from quorate.report.reports import VerifyReport, Written, placed
 from quorate.report.text.results import row
 from quorate.report.text.table import plain_table
+
+
+@dataclass(frozen=True)
+class _Part(Selection):
+    """The claims at these positions. A claim itself cannot be sent to another process."""
+
+    positions: tuple[int, ...] = ()
+
+    def claims(self) -> Sequence[Claim]:
+        every = super().claims()
+        return [every[position] for position in self.positions]
 
 
 def verify(
@@ -34,13 +47,15 @@ def verify(
     progress: Show = ignore,
     sizes: Mapping[str, Sizes] | None = None,
     constants: Mapping[str, Any] | None = None,
+    select: Callable[[Mapping[Claim, Path]], Container[Claim]] | None = None,
 ) -> VerifyReport:
     """Execute a claim file, or a folder of claim files, and check the properties they define.
 
     The `gallery` folder receives the best diagram for each kind of violation, or every diagram with
     `all_pictures`. The `certificates` folder receives the proof certificates, and the `table` file
     has one line per query. `sizes` and `constants` override the values in specs. The `hints` folder
-    keeps invariants and traces, which a later call checks instead of searching again.
+    keeps invariants and traces, which a later call checks instead of searching again. The function
+    `select` receives every claim with its file, and returns the claims to check.
 
     Raises `InputError` for invalid input.
     """
@@ -53,10 +68,17 @@ def verify(
     if rows is not None:
         refuse_unwritable_file(rows, [source])
     loaded = CLAIM_FILES.read(source, None, Settings(sizes or {}, constants or {}))
-    selection = Selection(CLAIM_FILES, loaded.config, mutants=True)
+    files = loaded.config.files
+    chosen = select(files) if select else files
+    positions = tuple(position for position, claim in enumerate(files) if claim in chosen)
+    if not positions:
+        raise InputError("no property is selected; return at least one from select", str(source))
+    selection = _Part(CLAIM_FILES, loaded.config, mutants=True, positions=positions)
     limits = limits or Limits()
     limits = replace(
-        limits, hints=optional_path(hints) or limits.hints, render=pictures is not None
+        limits,
+        hints=optional_path(hints) or limits.hints,
+        render=limits.render or pictures is not None,
     )
     results = solve(selection, limits, Progress(progress), certify=proofs is not None)
     [called] = file_labels([loaded])
@@ -70,7 +92,7 @@ def verify(
         if proofs is not None:
             with Progress(progress).doing("writing the certificates"):
                 written.proofs = write_certificates(
-                    results, proofs, called, everything=source.is_dir()
+                    results, proofs, called, everything=source.is_dir() and not select
                 )
 
     def tabulate(_: Written) -> None:
@@ -78,7 +100,6 @@ def verify(
             write(rows, plain_table([*map(row, results)]))
 
     written = as_far_as_possible(draw, certify, tabulate)
-    notes = (
-        [] if source.is_dir() else unneeded_guards(selection, results, limits, Progress(progress))
-    )
+    is_whole_file = source.is_file() and not select
+    notes = unneeded_guards(selection, results, limits, Progress(progress)) if is_whole_file else []
     return VerifyReport(placed(loaded, results), written, replace(loaded, notes=tuple(notes)))

@@ -197,10 +197,11 @@ def _claims_by_file(path: Path, settings: Settings) -> Iterator[tuple[Path, Iter
             yield file, vmt_claims(file, settings)
             continue
         scope = _run(file)
-        lists_folders = _FOLDERS in scope and path.is_dir()
-        if lists_folders:
+        if _FOLDERS in scope:
+            if not path.is_dir():
+                raise InputError(f"{_FOLDERS} applies to a folder; verify the folder", str(file))
             pending += _listed_files(scope[_FOLDERS], file)
-        if not lists_folders or "CLAIMS" in scope or specs_in(scope):
+        if _FOLDERS not in scope or "CLAIMS" in scope or specs_in(scope):
             yield file, _claims_in(scope, file, settings)
 
 

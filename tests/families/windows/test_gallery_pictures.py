@@ -89,7 +89,7 @@ def test_a_node_with_an_outdated_configuration_is_not_said_to_store_the_newest(g
     [
         ("can-fail-back-of-files--mistakes", "cannot run the role", 1),
         ("data-in-reach-of-archive--stretched-storage", "site has no copy", 2),
-        ("one-owner-of-ledger--ledger-badly-ordered", "active twice", 2),
+        ("one-owner-of-bookings--booking-system", "active twice", 2),
     ],
 )
 def test_the_nodes_at_fault_are_labelled(name, label, count):

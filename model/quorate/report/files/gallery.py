@@ -20,7 +20,7 @@ from quorate.report.reports import Written
 from quorate.report.text.results import Folded
 from quorate.text import escaped, number_of
 
-MOST = 110
+MOST = 120
 """Nobody looks through more pictures of clusters than this."""
 
 REAL = Chapter(

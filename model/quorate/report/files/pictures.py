@@ -6,7 +6,7 @@ from functools import partial
 from pathlib import Path
 
 from quorate.checker.failures import Failed, attempted
-from quorate.checker.query import QueryKind
+from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.naming import slug
 from quorate.report.files.labels import Called
@@ -14,6 +14,12 @@ from quorate.report.files.renderer import Render
 from quorate.report.files.writing import remove_sealed, write_sealed
 from quorate.report.reports import Written
 from quorate.report.text.results import Folded
+
+
+def picture_name(query: Query, called: Called) -> str:
+    """Return the file name for a query's counterexample, without a suffix."""
+    broken = (slug(query.mutant.name.replace("_", "-")),) if query.mutant else ()
+    return "--".join((query.claim.file_name, called(query.claim.subject), *broken))
 
 
 @dataclass(frozen=True)
@@ -27,9 +33,7 @@ class Pictures:
 
     def name(self, result: Result) -> str:
         """The file name of the picture of a result, without a suffix."""
-        query = result.query
-        broken = (slug(query.mutant.name.replace("_", "-")),) if query.mutant else ()
-        return "--".join((query.claim.file_name, self.called(query.claim.subject), *broken))
+        return picture_name(result.query, self.called)
 
     def path(self, result: Result) -> Path:
         """Where the picture of a result is, if it was drawn."""

@@ -53,7 +53,7 @@ def ask(claims: list[Claim]) -> list[Result]:
     ],
 )
 def test_only_the_known_faults_of_each_example_are_refuted(stem, refuted):
-    """`make verify` decides the same for every file."""
+    """`make verify-all` decides the same for every file."""
     found = ask(about_groups(stem))
     claims = [f for f in found if f.query.kind is QueryKind.CLAIM]
     words = {f.query.claim.name: f.verdict for f in claims}

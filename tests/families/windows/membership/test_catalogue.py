@@ -1,5 +1,5 @@
 """The catalogue for two clusters in proofs/: all claims hold, and every cover can happen, except
-those in `NEVER`. `make verify` decides the same for all of the clusters."""
+those in `NEVER`. `make verify-all` decides the same for all of the clusters."""
 
 from pathlib import Path
 

@@ -1,0 +1,1 @@
+"""Runs `make verify` and `make verify-all`."""

@@ -1,0 +1,159 @@
+"""The folders, parts and summary of `make verify`, and the source that its pages quote."""
+
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+import quorate
+from proofs.runner import hints, summary
+from proofs.runner.quick import PROOFS, node_count
+from quorate.analysis.show import show
+from quorate.checker.claim import Expectation, named
+from quorate.checker.claim_files import claims_with_files, load_claims, queries_of
+from quorate.checker.query import NeverHappens, ProofFound
+from quorate.checker.results import Result
+from quorate.errors import InputError
+from quorate.system import Refuted, Trace, Unknown
+
+ROOT = PROOFS.parent
+WINDOWS = ROOT / "model/quorate/families/windows"
+CLAIM_FILE = """
+from quorate.families.windows.config import Cluster, Node, NodeMajority
+from quorate.families.windows.membership.claims.catalogue import {claim}
+
+CLAIMS = ({claim}(Cluster("three", tuple(map(Node, "ABC")), NodeMajority())),)
+"""
+PROVED, REFUTED = ProofFound((), "induction"), Refuted(Trace({}, ()), "search", shortest=True)
+
+
+@pytest.fixture
+def folder(tmp_path):
+    files = {
+        "folders.py": 'CLAIM_FOLDERS = ("listed",)',
+        "own.py": CLAIM_FILE.format(claim="split_brain"),
+        "listed/more.py": CLAIM_FILE.format(claim="minority_rule"),
+        "unlisted/tool.py": "raise SystemExit",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(text)
+    return tmp_path
+
+
+def test_only_listed_subfolders_are_run(folder):
+    files = {claim.name: file.name for claim, file in claims_with_files(folder).items()}
+    assert files == {"no-split-brain": "own.py", "no-minority-rule": "more.py"}
+
+
+@pytest.mark.parametrize("names", ["listed", (), (1,), ("absent",), (".",), ("..",), ("own.py",)])
+def test_a_wrong_list_of_folders_is_refused(folder, names):
+    (folder / "folders.py").write_text(f"CLAIM_FOLDERS = {names!r}")
+    with pytest.raises(InputError, match=r"folders\.py.*CLAIM_FOLDERS"):
+        claims_with_files(folder)
+
+
+@pytest.mark.slow
+@pytest.mark.spawn
+def test_two_parts_write_all_certificates(folder):
+    certificates = folder / "certificates"
+    for index, name in enumerate(["no-split-brain", "no-minority-rule"]):
+        report = quorate.verify(
+            folder, certificates=certificates, select=lambda files, at=index: [[*files][at]]
+        )
+        assert ({result.claim.name for result in report.results}, report.exit_code) == ({name}, 0)
+    assert quorate.recheck(certificates, against=[folder], complete=True).exit_code == 0
+
+
+@pytest.mark.slow
+def test_a_trace_of_a_claim_files_own_mutant_is_replayed():
+    file = PROOFS / "proxmox" / "placement.py"
+    report = quorate.verify(file, select=lambda claims: named(claims, "stays-on-its-nodes"))
+    [run] = (result.run for result in report.results if result.query.mutant)
+    assert show(run.line, claims=file).explanation.conclusion == run.conclusion
+
+
+def test_a_single_file_cannot_pass_without_the_folders_that_it_lists(folder):
+    with pytest.raises(InputError, match="verify the folder"):
+        claims_with_files(folder / "folders.py")
+
+
+def test_an_empty_selection_does_not_pass(folder):
+    with pytest.raises(InputError, match="no property is selected"):
+        quorate.verify(folder, select=lambda _: ())
+
+
+def expected_results(file):
+    return [
+        Result(query, REFUTED if query.expectation is Expectation.REFUTED else PROVED, 0.0, {})
+        for query in queries_of(load_claims(PROOFS / file))
+    ]
+
+
+def cells(results, title):
+    lines = "\n".join(summary.lines(results)).splitlines()
+    [line] = (line for line in lines if line.startswith(title))
+    return re.split("  +", line)[1:]
+
+
+def test_the_summary_names_only_the_sizes_that_were_proved():
+    results = expected_results("split_brain.py")
+    assert cells(results, "Split brain")[1] == "2-5, 16, 64"
+    without_four = [result for result in results if node_count(result.claim) != 4]
+    assert cells(without_four, "Split brain")[1] == "2-3, 5, 16, 64"
+
+
+def test_a_statement_needs_all_of_its_properties():
+    results = expected_results("ordering.py")
+    assert cells(results, "Dependency order") == ["no cycle, and no lost write", "2-4", "1 of 1"]
+    only_cycles = [result for result in results if result.claim.name == "acyclic"]
+    assert cells(only_cycles, "Dependency order")[0] == "not in this run"
+
+
+def test_any_unexpected_result_withdraws_the_statement():
+    results = [r for r in expected_results("ordering.py") if r.claim.name == "no-lost-write"]
+    for index, result in enumerate(results):
+        for answer in (PROVED, REFUTED, Unknown("timed out", ""), NeverHappens("", (), "")):
+            if answer is not result.answer:
+                changed = [*results[:index], replace(result, answer=answer), *results[index + 1 :]]
+                assert cells(changed, "Dependency order")[0].startswith(("FAILED", "UNKNOWN"))
+
+
+def test_the_committed_hints_are_small_and_replace_no_newer_hint(tmp_path):
+    assert hints.ARCHIVE.stat().st_size < 1_000_000
+    hints.unpack(tmp_path)
+    newer = next(tmp_path.iterdir())
+    newer.write_text("newer")
+    hints.unpack(tmp_path)
+    assert newer.read_text() == "newer"
+
+
+def code_lines(text):
+    """Return the code without its indentation, comments and one-line docstrings."""
+    lines = (line.partition("  # ")[0].strip() for line in text.splitlines())
+    return "\n".join(line for line in lines if not line.startswith('"""'))
+
+
+@pytest.mark.parametrize(
+    ("page", "sources"),
+    [
+        ("README.md", [PROOFS / "specs/windows_2008.py"]),
+        ("docs/concepts.md", [*WINDOWS.glob("*/claims/properties.py")]),
+    ],
+)
+def test_a_page_quotes_the_real_source(page, sources):
+    source = "".join(code_lines(file.read_text("utf-8")) for file in sources)
+    blocks = re.findall(r"(?s)```python\n(.*?)```", (ROOT / page).read_text("utf-8"))
+    assert blocks
+    for excerpt in "\n".join(blocks).split("\n\n"):
+        assert code_lines(excerpt) in source
+
+
+@pytest.mark.parametrize("name", ["split_brain.py", "ordering.py", "failover.py"])
+def test_a_claim_file_points_to_rules_that_exist(name):
+    text = (PROOFS / name).read_text("utf-8")
+    [(package, table)] = re.findall(r'(?s)These files are in (\S+):\n\n(.*?)\n(?:\n|""")', text)
+    for file, functions in re.findall(r"(\S+\.py)(?: \((.*?)\))?", table):
+        source = Path(ROOT, package, file).read_text("utf-8")
+        assert all(f"def {function}(" in source for function in re.findall(r"`(\w+)`", functions))
