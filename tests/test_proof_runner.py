@@ -72,6 +72,8 @@ def test_a_trace_of_a_claim_files_own_mutant_is_replayed():
     report = quorate.verify(file, select=lambda claims: named(claims, "stays-on-its-nodes"))
     [run] = (result.run for result in report.results if result.query.mutant)
     assert show(run.line, claims=file).explanation.conclusion == run.conclusion
+    with pytest.raises(InputError, match="--claims"):
+        show(run.line)
 
 
 def test_a_single_file_cannot_pass_without_the_folders_that_it_lists(folder):

@@ -81,7 +81,12 @@ class Families:
         own = {m.name: m for claim in self.own if claim.scenario == scenario for m in claim.mutants}
         if broken in own:
             return scenario, own[broken]
-        return scenario, family.mutant(scenario, broken) if broken else None
+        try:
+            return scenario, family.mutant(scenario, broken) if broken else None
+        except KeyError as error:
+            raise InputError(
+                f"the mutant {broken!r} is not built in; name its claim file with --claims"
+            ) from error
 
     def claims(self, scenario: Scenario) -> Iterator[Claim]:
         """Every known claim with this scenario."""
