@@ -137,9 +137,11 @@ def pytest_collection() -> Generator[None, object, object]:
         gc.enable()
 
 
-def pytest_runtest_setup() -> None:
-    """What survives a test is mostly in caches. Later collections, including the five with which
-    pytest ends, need not visit these millions of objects again."""
+@pytest.fixture(scope="module", autouse=True)
+def _collected_once() -> Iterator[None]:
+    """What survives a test file is mostly in caches. Later collections, including the five with
+    which pytest ends, need not visit these millions of objects again."""
+    yield
     gc.collect()
     gc.freeze()
 
