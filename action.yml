@@ -38,4 +38,7 @@ runs:
       if: ${{ !cancelled() }}
       shell: bash
       working-directory: ${{ inputs.working-directory }}
-      run: find .quorate -maxdepth 1 -name '*.md' -exec cat {} + >> "$GITHUB_STEP_SUMMARY"
+      run: |
+        for report in .quorate/check.md .quorate/compare.md; do
+          if [ -f "$report" ]; then cat "$report" >> "$GITHUB_STEP_SUMMARY"; fi
+        done

@@ -1,9 +1,11 @@
 """After `quorate init ci`, `make verify` passes, and the next change for the worse fails."""
 
+import json
 import re
 import shutil
 import subprocess
 import tomllib
+from contextlib import chdir
 from pathlib import Path
 
 import pytest
@@ -18,6 +20,7 @@ from tests.cli.test_existing_repositories import RELEASE
 from tests.cli.test_gate import commit, git, make
 from tests.cli.test_project_file import OPERATOR, ROOT, TWO_CRASHES
 from tests.cli.test_repositories import add
+from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, posix_only, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
@@ -29,6 +32,7 @@ def repository(tmp_path, monkeypatch):
     (tmp_path / "my app").mkdir()
     monkeypatch.chdir(tmp_path / "my app")
     git("init", "--quiet", "--initial-branch", "trunk")
+    monkeypatch.setattr("quorate.cli.setup_commands.pinned_source", lambda: None)
 
 
 def adopt(files):
@@ -36,8 +40,18 @@ def adopt(files):
     commit([])
     run = quorate("init", "ci")
     assert run.returncode == 0, run.stderr
+    assert_gate_passes(*run.stdout.splitlines()[-1].split()[1:])
     assert {name: Path(name).read_text() for name in files} == files
+    assert not [gap for gap in read_inputs(["."]).gaps if gap.is_unlisted]
     return run.stdout
+
+
+def assert_gate_passes(*arguments):
+    """Run make, but its quorate commands in this process, which has most of their answers."""
+    run = make(*arguments, "QUORATE=@echo")
+    assert run.returncode == 0, run.stderr
+    check, compare = (quorate(*line.split()) for line in run.stdout.splitlines())
+    assert (check.returncode, compare.returncode) == (0, 0), (check, compare)
 
 
 def test_the_gate_passes_and_then_stops_a_failing_cluster_from_getting_worse(golden):
@@ -51,8 +65,6 @@ def test_the_gate_passes_and_then_stops_a_failing_cluster_from_getting_worse(gol
     }
     golden(adopt(files) + Path("quorate.toml").read_text())
     assert make().stdout == "built\n"
-    run = make("verify")
-    assert run.returncode == 0, run.stdout + run.stderr
     commit([])
     git("switch", "--quiet", "--create", "change")
     pair = re.sub(r"  node \{\n    nodeid: 3[^}]*\}\n", "", corosync_conf("lab"))
@@ -61,7 +73,9 @@ def test_the_gate_passes_and_then_stops_a_failing_cluster_from_getting_worse(gol
     assert (run.returncode != 0, "FAIL: 1 worse" in run.stdout) == (True, True)
 
 
-@pytest.mark.parametrize("makefile", ["verify: lint\n", "lint verify:\n"])
+@pytest.mark.parametrize(
+    "makefile", ["verify: lint\n", "lint verify:\n", "ALL = a verify\n$(ALL):\n"]
+)
 def test_a_target_named_verify_is_left_alone(makefile):
     assert adopt({**LAB, "Makefile": makefile}).endswith("\nmake -f quorate.mk verify\n")
     assert not Path("GNUmakefile").exists()
@@ -157,9 +171,78 @@ def test_a_subfolder_gets_its_workflow_at_the_top_and_renders_each_revision_itse
     commit([])
     assert quorate("init", "ci", "-o", "infra").returncode == 0
     assert "run: make -C infra/ verify" in Path(".github/workflows/quorate-infra.yml").read_text()
+    with chdir("infra"):
+        assert_gate_passes("verify")
     render = '\nrender:\n\techo "$(PWD)" > where\n'
     makefile = Path("infra/Makefile")
     makefile.write_text(makefile.read_text().replace("\nrender:\n", render))
     commit([])
     assert "PASS: 1 same" in make("-C", "infra", "compare").stdout
     assert Path("infra/.quorate/base/where").read_text().endswith("/infra/.quorate/base\n")
+
+
+MAKEFILES = [
+    "help:\n\t@echo '[$(MAKEFILE_LIST)]' $(MAKELEVEL)\n",
+    "help:\n\t@echo help\n.PHONY: Makefile\n%: Makefile\n\t@echo built $@\n",
+    "-include *.mk\nall:\n\t@$(MAKE) check\ncheck:\n\t@echo $(MAKEFILE_LIST)\n",
+    "NO_TARGET = 1\n",
+    "$(error set TOKEN first)\n",
+]
+
+
+@pytest.mark.parametrize("makefile", MAKEFILES)
+def test_make_behaves_as_before(makefile):
+    def behaviour():
+        runs = (make(*goals) for goals in ([], ["check"], ["--always-make"]))
+        return [(run.returncode, run.stdout, run.stderr) for run in runs]
+
+    Path("Makefile").write_text(makefile)
+    before = behaviour()
+    assert adopt(LAB).endswith("\nmake verify\n")
+    assert behaviour() == before
+
+
+def test_the_targets_delete_only_their_own_files():
+    adopt({**LAB, ".quorate/base/plan.md": "mine", ".quorate/check.md": "mine"})
+    output = Path(".quorate-1")
+    (output / "notes.md").write_text("mine")
+    assert make("prepare").returncode == 0
+    assert [path.name for path in output.glob("*.md")] == ["notes.md"]
+    (output / "created").rename(output / "base/mine")
+    assert "would replace .quorate-1/base" in make("verify").stderr
+    (output / "created").touch()
+    git("add", "--force", output / "base")
+    assert "would replace .quorate-1/base/mine" in make("verify").stderr
+    assert (output / "base/mine").exists()
+
+
+@pytest.mark.parametrize(
+    ("compose", "script"),
+    one_in(3, [("d/compose.yml", "a/b/grow.sh"), ("a.yml", "tools/grow.sh"), ("a.yml", "grow.sh")]),
+)
+def test_a_stray_script_does_not_make_the_root_a_cluster(compose, script):
+    adopt({compose: etcd_compose(), script: "etcdctl member add $1\n", "app/a.yml": "workers: 2\n"})
+    project = tomllib.loads(Path("quorate.toml").read_text())
+    assert [entry["files"] for entry in project["clusters"]] == [[compose.partition("/")[0]]]
+    assert [entry["path"] for entry in project["unchecked"]] == [script]
+    Path("app/a.yml").write_text("workers: 3\n")
+    assert_gate_passes("verify")
+
+
+def test_a_path_that_cannot_be_listed_is_declared_unchecked():
+    adopt({**LAB, "a\\b\n/corosync.conf": corosync_conf("other")})
+    assert 'path = "a?b?/corosync.conf"' in Path("quorate.toml").read_text()
+
+
+@pytest.mark.parametrize("folder", [" a", "a'b", "${{ a }}", "-a"])
+def test_a_folder_that_a_workflow_would_misread_is_refused(folder):
+    written(Path(folder), LAB)
+    assert "cannot name this folder" in refused(quorate("init", "ci", cwd=Path(folder)))
+
+
+def test_each_folder_has_its_own_sarif_category():
+    written(Path(), LAB)
+    for folder, category in ((Path(), "quorate-check/"), (Path("lab"), "quorate-check/lab/")):
+        quorate("check", ".", "--sarif", "out.sarif", cwd=folder)
+        [run] = json.loads((folder / "out.sarif").read_text())["runs"]
+        assert run["automationDetails"]["id"] == category

@@ -2,25 +2,33 @@
 
 import os
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from glob import glob
+from itertools import count
 from pathlib import Path
+from typing import Any
 
 import tomlkit
 
 from quorate.analysis.check import Show, check_each
 from quorate.analysis.discovery import Scan
-from quorate.analysis.examples import gate_file
-from quorate.analysis.found import Found, configuration_of
+from quorate.analysis.examples import gate_file, with_source
+from quorate.analysis.footprint import companions_of
+from quorate.analysis.found import Found, database_of, settings_text
 from quorate.analysis.loading import PROJECT_FILE
 from quorate.analysis.project import Entry, Omission, Project
 from quorate.analysis.schemas import write_with_schema
 from quorate.analysis.survey import anchor_of, listed, unlisted
 from quorate.analysis.tree import git
+from quorate.checker.candidates import has_cluster_word
+from quorate.checker.family import Loaded
 from quorate.checker.results import Mark
 from quorate.errors import InputError, Place
-from quorate.families.deployment.recognition import text_of
+from quorate.families.deployment.recognition import files_below, text_of
+from quorate.families.deployment.relevance import is_unrelated, may_change_deployment
 from quorate.families.deployment.sources import source_of
+from quorate.families.kit.databases.family import Database
 from quorate.families.kit.toml import MOST_IN_A_NAME
 from quorate.report.coverage import Gap
 from quorate.report.files.writing import refuse_unwritable
@@ -34,17 +42,12 @@ _WHY_BASELINE = {
     Mark.FAIL: "It fails today, so only a change for the worse is stopped.",
     Mark.UNKNOWN: "It is UNKNOWN, so no change to it can be shown to be safe.",
 }
+_ABOUT_OTHER_FILES = {"unused-files", "other-services", "not-read"}
+_STRAY = "no listed cluster reads this file; if it affects a cluster, list it or an export"
 _OWN_MAKEFILE = "quorate.mk"
 _MAKEFILES = ("GNUmakefile", "makefile", "Makefile", "Makefile.am", "Makefile.in")
-_WRAPPER = f"""\
-# GNU Make reads this file first. It adds `make verify` to your own targets.
-# You can also move the target into your makefile, and delete this file.
--include {{makefile}}
-
-.PHONY: verify
-verify:
-\t@$(MAKE) --no-print-directory -f {_OWN_MAKEFILE} verify
-"""
+_UNLISTABLE = re.compile(r"[\0-\x1f\\\ud800-\udfff]")
+"""The characters that a path in quorate.toml cannot have."""
 
 
 @dataclass(frozen=True)
@@ -57,7 +60,7 @@ class Adoption:
     remarks: Sequence[str]
 
 
-def adopt(root: Path, progress: Show) -> Adoption:
+def adopt(root: Path, progress: Show, source: str | None = None) -> Adoption:
     """Check a repository and write the files for its gate. Raises `InputError` before it writes."""
     if not root.is_dir():
         raise InputError("there is no such folder; name the root of a repository", Place.of(root))
@@ -80,7 +83,7 @@ def adopt(root: Path, progress: Show) -> Adoption:
     ]
     baselines = {one.loaded.listed_as: one.report.mark for one in checked if one.report.exit_code}
     entries = [replace(e, is_baseline=e.name in baselines) for c in clusters if (e := c.entry)]
-    gate, command = _gate_files(root)
+    gate, command = _gate_files(root, source)
     files = {**gate, PROJECT_FILE: _text(replace(project, entries=entries), gaps, baselines)}
     kept = [root / name for name in files if os.path.lexists(root / name)]
     new = {root / name: text for name, text in files.items() if root / name not in kept}
@@ -88,6 +91,7 @@ def adopt(root: Path, progress: Show) -> Adoption:
         write_with_schema(path, text)
     remarks = [f"{Place.of(path)} already exists, so add `{command}` to it." for path in kept]
     used = sorted(str(project.relative(path)) for one in clusters for path in one.files_read)
+    used += files
     if ignored := (git(root, "check-ignore", "--", *used) or "").splitlines():
         remarks.append(f"Git ignores {some(ignored)}, so the result will differ in CI.")
     if git(root, "rev-parse", "--verify", "HEAD") is None:
@@ -99,12 +103,16 @@ def _sorted_out(scan: Scan) -> tuple[list[Found], list[Gap]]:
     """Return the clusters as they will be listed, and everything else that looks like a cluster."""
     clusters: list[Found] = []
     names: set[str] = set()
+    strays: set[Path] = set()
 
     def add(found: Found) -> None:
         for files in _readings(found, scan.root):
+            if any(_UNLISTABLE.search(os.path.relpath(path, scan.root)) for path in files):
+                continue
             if (one := listed(_entry(found, files, names))).loaded and _is_faithful(one, found):
                 clusters.append(one)
                 names.add(one.loaded.listed_as.casefold())
+                strays.update(_strays(found, one, scan))
                 return
 
     for found in (one for one in scan.clusters if one.loaded):
@@ -112,7 +120,12 @@ def _sorted_out(scan: Scan) -> tuple[list[Found], list[Gap]]:
     # These are the other Compose files of a folder, which a search only warns about.
     for found in (one for one in unlisted(scan, clusters) if one.loaded and one.is_compose):
         add(found)
-    reasons = {anchor_of(one, scan.root): _reason(one) for one in unlisted(scan, clusters)}
+    read = {path for one in clusters for path in one.files_read}
+    others = unlisted(scan, clusters)
+    for found in (one for one in others if one.path == scan.root):
+        strays.update(_own_files(found, scan.tree.candidates & {*found.files.inside}))
+    reasons = dict.fromkeys(strays - read, _STRAY)
+    reasons |= {anchor_of(one, scan.root): _reason(one) for one in others}
     outermost = (p for p in reasons if not any(a in reasons for a in p.parents if a != scan.root))
     return clusters, [Gap(path, reasons[path]) for path in sorted(outermost)]
 
@@ -123,20 +136,57 @@ def _readings(found: Found, root: Path) -> Iterator[Sequence[Path]]:
     assert loaded
     if Path(loaded.source) == root:
         files = sorted(loaded.files_read)
-        yield from ([path] for path in files if path.parent == root and source_of(text_of(path)))
+        for path in (path for path in files if path.parent == root and source_of(text_of(path))):
+            yield [path, *companions_of(path)]
         for part in (part for part in found.parts if part.loaded and part.path != root):
             yield from _readings(part, root)
+        if _has_unread_files(found) and (own := _own_files(found, files)):
+            folders = {path.parent for path in own} - {root}
+            beside = {path for folder in folders for path in files_below(folder)} - {*own}
+            # An unread file in a host's folder is no stray, so its doubt stays in the verdict.
+            if all(map(is_unrelated, beside)):
+                yield own
     yield [*map(Path, (loaded.source, *loaded.others))]
 
 
+def _has_unread_files(found: Found) -> bool:
+    return bool(found.loaded and any(note.id == "not-read" for note in found.loaded.notes))
+
+
+def _own_files(found: Found, paths: Iterable[Path]) -> list[Path]:
+    recogniser = database_of(found)
+    return [p for p in paths if recogniser and (recogniser.reads(p) or source_of(text_of(p)))]
+
+
+def _strays(found: Found, one: Found, scan: Scan) -> Iterator[Path]:
+    """Yield the files outside an entry that may have caused the search's doubt."""
+    if not _has_unread_files(found) or (found.whole or found).path != scan.root:
+        return
+    used = {path.name for path in one.files_read}
+    # A container sees only its mounts, but any file may have been copied to a host.
+    is_on_hosts = not found.is_deployment
+    for path in scan.tree.candidates:
+        if path.is_relative_to(one.path) or is_unrelated(path):
+            continue
+        if may_change_deployment(path, used) or (is_on_hosts and has_cluster_word(path)):
+            yield path
+
+
 def _is_faithful(one: Found, found: Found) -> bool:
-    """Whether an entry gives the cluster that the search found, with all of its doubts."""
+    """Whether an entry gives the cluster that the search found, with the doubts about its files."""
     assert one.loaded
     assert found.loaded
-    doubts = {note.id for note in found.loaded.notes} - {"unused-files", "other-services"}
+    doubts = {note.id for note in found.loaded.notes} - _ABOUT_OTHER_FILES
     has_settings = one.loaded.supplement == found.loaded.supplement
     has_doubts = doubts <= {note.id for note in one.loaded.notes}
-    return has_settings and has_doubts and configuration_of(one) == configuration_of(found)
+    return has_settings and has_doubts and _settings(one.loaded) == _settings(found.loaded)
+
+
+def _settings(loaded: Loaded[Any]) -> str:
+    """A database is named after its folder, whose name may occur in its settings too."""
+    if isinstance(loaded.config, Database):
+        return loaded.family.dump(replace(loaded.config, name="cluster"))
+    return settings_text(loaded)
 
 
 def _entry(found: Found, files: Sequence[Path], taken: set[str]) -> Entry:
@@ -157,7 +207,9 @@ def _reason(found: Found) -> str:
 
 def _text(project: Project, gaps: Sequence[Gap], baselines: Mapping[str, Mark]) -> str:
     def quoted(value: Path | str) -> str:
-        text = str(project.relative(value) if isinstance(value, Path) else value)
+        text = (
+            value if isinstance(value, str) else _UNLISTABLE.sub("?", str(project.relative(value)))
+        )
         return tomlkit.string(text.encode(errors="replace").decode()).as_string()
 
     lines = [_HEADING]
@@ -181,41 +233,54 @@ def _text(project: Project, gaps: Sequence[Gap], baselines: Mapping[str, Mark]) 
     return "\n".join(lines)
 
 
-def _gate_files(root: Path) -> tuple[Mapping[str, str], str]:
+def _gate_files(root: Path, source: str | None) -> tuple[Mapping[str, str], str]:
     """Return the make targets and the workflow, and the command that runs the gate."""
-    targets = gate_file("Makefile").replace("BASE ?= main", f"BASE ?= {_default_branch(root)}")
-    existing = [name for name in _MAKEFILES if name in os.listdir(root)]
-    own_command = f"make -f {_OWN_MAKEFILE} verify" if existing else "make verify"
-    files = dict([_workflow(root, own_command)])
-    if not existing:
-        return {**files, "Makefile": targets}, own_command
-    files[_OWN_MAKEFILE] = targets
-    if existing[0] == "GNUmakefile" or _has_verify_target(root, existing[0]):
-        return files, own_command
-    wrapper = _WRAPPER.format(makefile=existing[0].partition(".")[0])
+    names = (f".quorate-{number}" if number else ".quorate" for number in count())
+    output = next(name for name in names if not os.path.lexists(root / name))
+    targets = gate_file("Makefile").replace(".quorate/", f"{output}/")
+    targets = targets.replace("BASE ?= main", f"BASE ?= {_default_branch(root)}")
+    makefile = next((name for name in _MAKEFILES if name in os.listdir(root)), None)
+    if not makefile:
+        return {**_workflow(root, "verify", output, source), "Makefile": targets}, "make verify"
+    rules = _rules_in(root, makefile)
+    # `include *.mk` would mix our targets with the user's, but it skips a hidden file.
+    own = f".{_OWN_MAKEFILE}" if re.search(r"(?<!\w/)\*\.mk", rules) else _OWN_MAKEFILE
+    files = {**_workflow(root, f"-f {own} verify", output, source), own: targets}
+    if makefile == "GNUmakefile" or _has_verify_target(rules):
+        return files, f"make -f {own} verify"
+    wrapper = gate_file("GNUmakefile").format(makefile=makefile.partition(".")[0], targets=own)
     return {**files, "GNUmakefile": wrapper}, "make verify"
 
 
-def _workflow(root: Path, command: str) -> tuple[str, str]:
-    """Return the path and text of the workflow, which GitHub finds only at the checkout's top."""
-    folder = (git(root, "rev-parse", "--show-prefix") or "").strip()
+def _workflow(root: Path, arguments: str, output: str, source: str | None) -> Mapping[str, str]:
+    """Return the workflow by its path. GitHub finds it only at the checkout's top."""
+    folder = (git(root, "rev-parse", "--show-prefix") or "").removesuffix("\n")
     if not re.fullmatch(r"(?:\w[\w.-]*/)*", folder):
         reason = "a workflow cannot name this folder; run the command at the top of the repository"
         raise InputError(reason, Place.of(root))
     name = "-".join(("quorate", *folder.split("/")[:-1]))
-    command = command.replace("make", f"make -C {folder}") if folder else command
-    text = gate_file("verify.yml").replace("run: make verify", f"run: {command}")
-    text = text.replace("name: verify", f"name: {name}").replace(".quorate/", f"{folder}.quorate/")
-    return f"{'../' * folder.count('/')}.github/workflows/{name}.yml", text
+    command = f"make -C {folder} {arguments}" if folder else f"make {arguments}"
+    text = gate_file("verify.yml").replace(".quorate/", f"{folder}{output}/")
+    text = text.replace("name: verify", f"name: {name}").replace("make verify", command)
+    return {f"{'../' * folder.count('/')}.github/workflows/{name}.yml": with_source(text, source)}
 
 
-def _has_verify_target(root: Path, makefile: str) -> bool:
-    """Look in the included files too, without running make, which would run their commands."""
-    files = (root / makefile, *root.glob("*.mk"), *root.glob("*/*.mk"))
-    texts = (
-        path.read_bytes() for path in files if os.path.isfile(path) and os.access(path, os.R_OK)
-    )
-    return any(re.search(rb"(?m)^(?:[^\t\n#:=]* )?verify(?: [^\n:=]*)?:(?!=)", t) for t in texts)
+def _rules_in(root: Path, makefile: str) -> str:
+    """Read a makefile and what it may include. Asking make would run their commands."""
+    patterns, texts = [makefile, "*.mk", "*/*.mk"], []
+    for pattern in patterns:
+        for name in glob(pattern, root_dir=root):
+            texts.append(text_of(root / name).replace("\\\n", " "))
+            included = " ".join(re.findall(r"(?m)^ *[-s]?include\s(.*)", texts[-1]))
+            patterns += {*re.findall(r"[\w.*][\w.*/-]*", included)} - {*patterns}
+    return "\n".join(texts)
+
+
+def _has_verify_target(rules: str) -> bool:
+    variables = re.findall(r"(?m)^(\w+)\s*[:+?]*=.*\bverify(?!\S)", rules)
+    spellings = {"verify", *(f"$({name})" for name in variables)}
+    targets = " ".join(re.findall(r"(?m)^(?!\t)([^\n#:=]*):(?!=)", rules))
+    return not spellings.isdisjoint(targets.split())
 
 
 def _default_branch(root: Path) -> str:

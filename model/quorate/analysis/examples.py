@@ -1,6 +1,7 @@
 """The examples that `quorate init` writes."""
 
 import ast
+import re
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -32,11 +33,19 @@ def gate_file(name: str) -> str:
     return (Path(__file__).with_name("repository") / name).read_text(encoding="utf-8")
 
 
-def repository_example() -> Example:
+def with_source(workflow: str, source: str | None) -> str:
+    """Make a workflow install quorate from `source` instead of the repository variable."""
+    if not source:
+        return workflow
+    pinned_step = f'run: python -m pip install "quorate @ {source}"'
+    return re.sub(r'(?s)env:\s+QUORATE_SOURCE.*\$QUORATE_SOURCE"', pinned_step, workflow)
+
+
+def repository_example(source: str | None = None) -> Example:
     """Return a repository with two of the example clusters, a Makefile and a GitHub workflow."""
     clusters = cluster_examples()
     files = {
-        ".github/workflows/verify.yml": gate_file("verify.yml"),
+        ".github/workflows/verify.yml": with_source(gate_file("verify.yml"), source),
         ".gitignore": "/.quorate/\n",
         "Makefile": gate_file("Makefile"),
         **files_of(clusters["stretched-cluster"], "clusters/hyper-v.toml"),

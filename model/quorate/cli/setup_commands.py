@@ -8,6 +8,7 @@ import click
 from click.shell_completion import get_completion_class
 
 from quorate.analysis.examples import cluster_examples, files_of, repository_example, spec_examples
+from quorate.analysis.installation import pinned_source
 from quorate.analysis.schemas import SCHEMAS, write_with_schema
 from quorate.checker.installed import default_family, families
 from quorate.cli.completion import ASKS_FOR_COMPLETION
@@ -43,7 +44,8 @@ def init(name: str | None, output: Path | None) -> None:
     if name in {"ci", "."}:
         _adopt(output or Path())
     specs, clusters = spec_examples(), cluster_examples()
-    examples = {"repository": repository_example(), **specs, **clusters}
+    source = pinned_source() if name == "repository" else None
+    examples = {"repository": repository_example(source), **specs, **clusters}
     if name is None:
         width, lines = max(map(len, examples)), []
         failing = [key for key in clusters if clusters[key].summary.startswith(_FAILS)]
@@ -71,7 +73,13 @@ def init(name: str | None, output: Path | None) -> None:
     if name == "repository":
         commit = ["git init -b main", "git add .", 'git commit -m "Add the clusters"']
         commands = [f"cd {input_arguments(str(path), None)}", *commit, "make verify"]
-        finish([f"Wrote {Place.of(path)}. To check it, run:", *commands], 0)
+        finish(
+            [
+                f"Wrote {Place.of(path)}. {_installation(source)} To check the clusters, run:",
+                *commands,
+            ],
+            0,
+        )
     is_design = name in clusters and not examples[name].summary.startswith(_FAILS)
     advice = "Edit it to match your cluster, then run:" if is_design else "To check it, run:"
     click.echo(f"Wrote {Place.of(path)}. {advice}")
@@ -81,7 +89,8 @@ def init(name: str | None, output: Path | None) -> None:
 def _adopt(root: Path) -> NoReturn:
     from quorate.analysis.adoption import adopt  # noqa: PLC0415 - the examples need no solver
 
-    adoption = adopt(root, StatusLine().write)
+    source = pinned_source()
+    adoption = adopt(root, StatusLine().write, source)
     reports, gaps = adoption.report.reports, adoption.report.gaps
     lines = [line for report in reports for line in summary.lines(report, quiet=True)]
     lines += summary.cluster_lines(reports)
@@ -92,8 +101,19 @@ def _adopt(root: Path) -> NoReturn:
     lines += ["", flowing(f"Wrote {files}."), *map(escaped, adoption.remarks)]
     if not adoption.report.clusters:
         lines.append("No cluster can be checked yet, so the gate only warns about changes.")
-    lines += ["Set the address of quorate in the workflow. To try the gate, run:", adoption.command]
-    finish(lines, 0)
+    lines += [flowing(_installation(source)), "To try the gate, run:"]
+    if root != Path():
+        lines.append(f"cd {input_arguments(str(root), None)}")
+    finish([*lines, adoption.command], 0)
+
+
+def _installation(source: str | None) -> str:
+    if source:
+        return f"The workflow installs {source}, so the runner needs access to that repository."
+    return (
+        "The workflow fails until you set the repository variable QUORATE_SOURCE to "
+        "git+URL@COMMIT, with the URL and a commit of your copy of quorate."
+    )
 
 
 @click.command()

@@ -215,3 +215,14 @@ def test_swarm_constraints_place_the_containers(load, key, values, hosts, is_ope
     )
     loaded = load({"compose.yml": f"services:\n{services}"})
     assert (loaded.config.names, bool(loaded.config.scheduling)) == (tuple(hosts), is_open)
+
+
+@pytest.mark.parametrize("store", ["zookeeper", "consul"])
+def test_an_official_image_is_not_built_from_a_dockerfile_that_mentions_it(load, store):
+    files = {
+        "compose.yml": f"services:\n  store: {{image: {store}}}\n"
+        "  one: {build: ., volumes: [./one.yml:/p.yml]}\n",
+        "Dockerfile": f"FROM postgres\nRUN pip install patroni py-{store}\nCMD patroni /p.yml\n",
+        "one.yml": f"scope: db\nname: one\nrestapi: {{}}\n{store}: {{hosts: [store]}}\n",
+    }
+    assert "is built from the Dockerfile" not in str(load(files).config.conditions)

@@ -5,6 +5,7 @@ QUORATE ?= quorate
 
 THIS := $(lastword $(MAKEFILE_LIST))
 REPORTS = --markdown .quorate/$@.md --sarif .quorate/sarif/$@.sarif
+OUTPUTS = created base index check.md compare.md sarif/check.sarif sarif/compare.sarif
 
 .PHONY: verify check compare render prepare
 
@@ -16,8 +17,13 @@ verify:
 # The comparison also runs the base's own copy of this target.
 render:
 
+# The file `created` shows that the outputs come from an earlier run. Nothing else is deleted.
 prepare:
-	@rm -rf .quorate && mkdir -p .quorate/base && echo '*' > .quorate/.gitignore
+	@mkdir -p .quorate/ && cd .quorate/ || exit; \
+	for name in $$({ git ls-files $(OUTPUTS); test -f created || ls -d $(OUTPUTS); } 2>/dev/null); do \
+		echo "make verify would replace .quorate/$$name; move or delete it." >&2; exit 2; done; \
+	rm -rf $(OUTPUTS) && touch created && mkdir base || exit; \
+	test -e .gitignore || test -L .gitignore || printf '/%s\n' .gitignore $(OUTPUTS) > .gitignore
 
 check: prepare render
 	$(QUORATE) check . --run-specs --annotate-failures $(REPORTS)

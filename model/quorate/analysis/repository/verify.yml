@@ -2,7 +2,9 @@ name: verify
 on: pull_request
 permissions:
   contents: read
-  security-events: write # Only the upload to code scanning needs this.
+  # Only the upload to code scanning needs these two.
+  actions: read
+  security-events: write
 jobs:
   quorate:
     runs-on: ubuntu-latest
@@ -13,14 +15,25 @@ jobs:
       - uses: actions/setup-python@v5
         with:
           python-version: "3.12"
-      # Replace this address with that of your copy of quorate.
-      - run: python -m pip install "quorate @ git+https://github.com/your/mirror-of-quorate"
+      - name: Install quorate
+        env:
+          QUORATE_SOURCE: ${{ vars.QUORATE_SOURCE }}
+        run: |
+          if [ "${QUORATE_SOURCE%%+*}" != git ]; then
+            echo "::error::Set the repository variable QUORATE_SOURCE to git+URL@COMMIT, with the" \
+              "URL and a commit of your copy of quorate (Settings > Secrets and variables > Actions)."
+            exit 1
+          fi
+          python -m pip install "$QUORATE_SOURCE"
       - run: make verify
         env:
           BASE: origin/${{ github.base_ref }}
       - name: Write the job summary
-        if: ${{ !cancelled() && hashFiles('.quorate/*.md') != '' }}
-        run: cat .quorate/*.md >> "$GITHUB_STEP_SUMMARY"
+        if: ${{ !cancelled() }}
+        run: |
+          for report in .quorate/check.md .quorate/compare.md; do
+            if [ -f "$report" ]; then cat "$report" >> "$GITHUB_STEP_SUMMARY"; fi
+          done
       - name: Upload the findings to code scanning
         if: ${{ !cancelled() && hashFiles('.quorate/sarif/*') != '' }}
         continue-on-error: true # Not every private repository has code scanning.

@@ -11,6 +11,7 @@ description and help for each rule, and a region for each result.
 
 import hashlib
 import json
+import os
 import pathlib
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -77,7 +78,7 @@ def sarif_text(reports: Sequence[Report], command: str = "check") -> str:
     }
     run = {
         "tool": {"driver": driver},
-        "automationDetails": {"id": f"quorate-{command}/"},
+        "automationDetails": {"id": _category(command)},
         "invocations": [{"executionSuccessful": True, "toolExecutionNotifications": overviews}],
         "columnKind": "unicodeCodePoints",
         "results": results,
@@ -85,6 +86,14 @@ def sarif_text(reports: Sequence[Report], command: str = "check") -> str:
     document = {"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}
     # ASCII, because names in an export may contain what UTF-8 cannot encode.
     return json.dumps(document, indent=2) + "\n"
+
+
+def _category(command: str) -> str:
+    """An upload replaces the alerts of its category, so each folder of a checkout has its own."""
+    here = pathlib.Path.cwd()
+    top = next((path for path in (here, *here.parents) if os.path.exists(path / ".git")), None)
+    folder = here.relative_to(top) if top else in_workspace(".")
+    return quote(os.fsencode(pathlib.PurePath(f"quorate-{command}", folder).as_posix())) + "/"
 
 
 def _rules(report: Report) -> Iterator[dict[str, Any]]:

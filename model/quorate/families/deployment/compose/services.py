@@ -15,7 +15,7 @@ from quorate.families.deployment.compose.placement import Placement
 from quorate.families.deployment.containers import Container
 from quorate.families.deployment.formation import note_blocked_start
 from quorate.families.deployment.hosts import remote
-from quorate.families.deployment.images import known_image
+from quorate.families.deployment.images import known_image, name_of
 from quorate.families.deployment.reading import ALL, DATA, SURVIVAL, Claims, Reading
 from quorate.families.deployment.recognition import text_of
 from quorate.families.deployment.records import Forward, Text, Unit, Volume
@@ -64,6 +64,8 @@ SETTINGS = SettingsTable[Claims](
 _PORTS = re.compile(r"(?:(.*):)?([0-9]{1,5})(?:-([0-9]{1,5}))?:([0-9]{1,5})(-[0-9]+)?(?:/tcp)?")
 _CHANGING_CHECK = r"(?i)config set|replicaof|slaveof|sentinel (?:set|remove|reset)|edit-config"
 _MOST_PORTS = 20
+_OFFICIAL_IMAGES = {"consul", "zookeeper"}
+_CLIENT_LIBRARY = re.compile(r"(?<=patroni)\[[\w, -]*\]|python3?-etcd")
 
 
 class Service:
@@ -139,10 +141,12 @@ class Service:
         if inline := build["dockerfile_inline"]:
             return built(Text.at(inline.place, f"\n{inline.text}"), context, build, reading)
         if not build:
-            # No registry has such an image without an owner's name, so it is built locally.
-            known, recipe = known_image(name), text_of(path)
-            is_local = known and known.profile == "unknown" and "/" not in name
-            if not (known and is_local and known.program in recipe.lower()):
+            # Only official images are published without an owner's name. The rest are built here.
+            known, recipe = known_image(name), _CLIENT_LIBRARY.sub("", text_of(path).lower())
+            is_published = "/" in name or name_of(name) in _OFFICIAL_IMAGES
+            if is_published or not (
+                known and known.profile == "unknown" and known.program in recipe
+            ):
                 return BuiltImage(name, reading)
             self._is_build_assumed = True
         if not os.path.isfile(path):
