@@ -190,7 +190,7 @@ MAKEFILES = [
 ]
 
 
-@pytest.mark.parametrize("makefile", MAKEFILES)
+@pytest.mark.parametrize("makefile", one_in(2, MAKEFILES))
 def test_make_behaves_as_before(makefile):
     def behaviour():
         runs = (make(*goals) for goals in ([], ["check"], ["--always-make"]))

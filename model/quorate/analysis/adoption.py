@@ -143,7 +143,7 @@ def _readings(found: Found, root: Path) -> Iterator[Sequence[Path]]:
         if _has_unread_files(found) and (own := _own_files(found, files)):
             folders = {path.parent for path in own} - {root}
             beside = {path for folder in folders for path in files_below(folder)} - {*own}
-            # An unread file in a host's folder is no stray, so its doubt stays in the verdict.
+            # Unread settings in a host's folder are no strays, so their doubt stays in the verdict.
             if all(map(is_unrelated, beside)):
                 yield own
     yield [*map(Path, (loaded.source, *loaded.others))]
