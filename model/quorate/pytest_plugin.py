@@ -326,6 +326,8 @@ def _remember_gaps(config: pytest.Config, survey: "Survey") -> None:
     from quorate.report.coverage import not_checked
     from quorate.report.findings import not_checked_sentence
 
+    if unlisted := [_one_line(gap.warning) for gap in survey.gaps if gap.stops_check]:
+        raise pytest.Collector.CollectError("\n".join(unlisted))
     if sentence := not_checked_sentence(not_checked(survey.gaps)):
         config.stash.setdefault(_GAPS, []).append(_one_line(sentence))
 

@@ -11,27 +11,27 @@ from typing import Any
 from quorate.analysis.check import Show, ignore
 from quorate.analysis.coverage_change import CoverageChange
 from quorate.analysis.designs import not_a_design, tabulated
-from quorate.analysis.footprint import cluster_contents
-from quorate.analysis.found import Found, settings_text
-from quorate.analysis.hunks import Hunk, hunks, without
+from quorate.analysis.found import Found
+from quorate.analysis.hunks import MOST_READINGS, Hunk, hunks, without
 from quorate.analysis.inputs import read_one, read_surveyed
 from quorate.analysis.loading import PROJECT_FILE, AnyPath, project_file_for
 from quorate.analysis.regressions import improvements, path_conditions, regressions, worse_cells
-from quorate.analysis.repository_change import RepositoryChange, as_adopted, with_ignored
+from quorate.analysis.repository_change import as_adopted, with_ignored
 from quorate.analysis.revision import Revision, renamings, verdicts_of
 from quorate.analysis.survey import Survey
+from quorate.analysis.unread_changes import is_unchanged, modelled, reading, with_unread_changes
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
-from quorate.checker.selection import Progress, Selection
+from quorate.checker.selection import Progress
 from quorate.errors import InputError, Place
 from quorate.report.comparison import ClusterChange, CompareReport, Regression
 from quorate.report.excerpts import Vocabulary
 from quorate.workers.pool import keeping_workers
 
-MOST_READINGS, MOST_CHECKS = 60, 8
-"""The limits on the work of finding the lines that made one cluster worse."""
+MOST_CHECKS = 8
+"""The limit on the work of finding the lines that made one cluster worse."""
 
 
 def compare(
@@ -67,8 +67,9 @@ def compare(
             raise not_a_design(after if sides[0].layout.nodes else before)
         with _sharing_workers(base.loaded[0], head.loaded[0]):
             designs = tabulated(sides, (before, after), output) if has_table else None
-            report = replace(CompareReport.of_cluster(_change(*sides)), designs=designs)
-    return replace(report, gaps=change.gaps, coverage=[*change.warnings()])
+            cluster = change.with_doubts(_change(*sides), head.loaded[0])
+            report = replace(CompareReport.of_cluster(cluster), designs=designs)
+    return replace(report, gaps=change.gaps, coverage=[*change.findings()])
 
 
 def _sharing_workers(old: Loaded[Any], new: Loaded[Any]) -> AbstractContextManager[None]:
@@ -96,14 +97,14 @@ def _surveyed(before: Path, after: Path, *, run_specs: bool) -> CoverageChange:
 
 
 def _changes(
-    change: RepositoryChange, revision: Callable[[Loaded[Any]], Revision]
+    change: CoverageChange, revision: Callable[[Loaded[Any]], Revision]
 ) -> Iterator[ClusterChange]:
     yield from (*change.errors(), *change.removals())
     for old, new in change.pairs:
-        is_unchanged = _is_unchanged(old, new)
+        is_same = is_unchanged(old, new)
         with _sharing_workers(old, new):
-            pair = _unchecked(old, new) if is_unchanged else _change(revision(old), revision(new))
-        yield pair
+            pair = _unchecked(old, new) if is_same else _change(revision(old), revision(new))
+        yield change.with_doubts(pair, new)
     for new in change.added:
         doubts = [*change.why_not_compared(new)]
         if earlier := change.predecessor(new):
@@ -116,7 +117,7 @@ def _changes(
                 for one in found
                 if one.mark is Mark.FAIL
             )
-        yield replace(_unchecked(None, new), regressions=doubts)
+        yield change.with_doubts(replace(_unchecked(None, new), regressions=doubts), new)
 
 
 def _unchecked(old: Loaded[Any] | None, new: Loaded[Any]) -> ClusterChange:
@@ -126,35 +127,10 @@ def _unchecked(old: Loaded[Any] | None, new: Loaded[Any]) -> ClusterChange:
     return ClusterChange(before, after, listed_as=new.listed_as, is_baseline=new.is_baseline)
 
 
-def _is_unchanged(old: Loaded[Any], new: Loaded[Any]) -> bool:
-    """Whether the files are the same for the cluster, and so is what they include."""
-    return _reading(old) == _reading(new) and cluster_contents(old) == cluster_contents(new)
-
-
-def _reading(loaded: Loaded[Any]) -> object:
-    notes = [(note.id, note.about, bool(note.accepted)) for note in loaded.notes_as_accepted()]
-    claims = [(c.title, c.expectation, c.given) for c in Selection.of(loaded).claims()]
-    family, config = loaded.family, loaded.config
-    return (
-        settings_text(loaded),
-        notes,
-        claims,
-        family.safeguards(config),
-        family.objectives(config),
-    )
-
-
-def _modelled(loaded: Loaded[Any]) -> list[str]:
-    """Return the settings that the model reads. The comments name those that it does not."""
-    return [line for line in settings_text(loaded).split("\n") if not line.startswith("#")]
-
-
 def _change(before: Revision, after: Revision) -> ClusterChange:
     old, new = before.loaded, after.loaded
     change = replace(_unchecked(old, new), verdicts=verdicts_of(before, after))
-    found = regressions(before, after)
-    if _is_unchanged(old, new):
-        found = [one for one in found if one.mark is not Mark.UNKNOWN]
+    found = with_unread_changes(regressions(before, after), before, after)
     if new.family is not CLAIM_FILES and any(one.mark is Mark.FAIL for one in found):
         found = _located(found, before, after)
     better = improvements(before, after)
@@ -184,11 +160,11 @@ def _located(found: Sequence[Regression], before: Revision, after: Revision) -> 
     read_files = {*map(Path, filter(None, (after.loaded.source, after.loaded.supplement)))}
     for hunk in changes:
         with without(hunk, after.loaded) as loaded:
-            if loaded is None or _modelled(loaded) != _modelled(after.loaded):
+            if loaded is None or modelled(loaded) != modelled(after.loaded):
                 read_files.add(hunk.file)
             if loaded is None:
                 suspects.append(hunk)
-            elif len(changes) == 1 or _reading(loaded) != _reading(after.loaded):
+            elif len(changes) == 1 or reading(loaded) != reading(after.loaded):
                 left = (
                     [] if len(changes) == 1 else regressions(before, replace(after, loaded=loaded))
                 )

@@ -1,11 +1,12 @@
-"""Warns about each way in which a change goes unchecked, or lets later changes do so."""
+"""Reports each way in which a change goes unchecked, or lets later changes do so."""
 
 import os
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from glob import glob
 from pathlib import Path
+from typing import Any
 
 from quorate.analysis.footprint import contents
 from quorate.analysis.loading import PROJECT_FILE
@@ -13,29 +14,51 @@ from quorate.analysis.project import Omission, Project
 from quorate.analysis.repository_change import RepositoryChange
 from quorate.analysis.survey import Survey
 from quorate.checker.candidates import has_cluster_word, is_unrelated_name
+from quorate.checker.family import Loaded
 from quorate.checker.results import Mark
 from quorate.errors import Place
 from quorate.families.deployment.recognition import all_below
 from quorate.families.deployment.relevance import is_document
-from quorate.report.comparison import Regression
+from quorate.report.comparison import ClusterChange, Regression
+from quorate.report.coverage import Gap
 
 
 @dataclass(frozen=True)
 class CoverageChange(RepositoryChange):
     """The difference between what two revisions leave unchecked."""
 
-    def warnings(self) -> Iterator[Regression]:
+    def with_doubts(self, change: ClusterChange, cluster: Loaded[Any]) -> ClusterChange:
+        """Make a cluster's change unknown if a new or edited file acts on it, but is not read."""
+        doubts = (
+            Regression(Mark.UNKNOWN, "", str(gap.place), gap.warning, gap.place, kind="unread file")
+            for gap in self._new_gaps
+            if cluster.source in gap.acts_on
+        )
+        return replace(change, regressions=[*change.regressions, *doubts])
+
+    def findings(self) -> Iterator[Regression]:
         old, new = self.base.project, self.head.project
         if old and not new:
             text = f"The change removes {PROJECT_FILE}, so clusters are now found by a search."
             yield _warning(text, Place.of(self.in_head(old.file)))
         for gap in self.head.gaps:
-            is_declared = new and (new.leaves_unchecked(gap.path) or new.excludes(gap.path))
-            if not is_declared and any(map(self._is_newly_unchecked, _files_at(gap.path))):
-                yield _warning(gap.warning, gap.place)
+            is_reported = not gap.acts_on if gap in self._new_gaps else gap.stops_check
+            if is_reported:
+                yield replace(_warning(gap.warning, gap.place), mark=gap.mark)
         if new:
             yield from _narrowed(old or Project(new.file, new.root), new)
             yield from (one for omission in new.unchecked for one in self._edit_of(omission, new))
+
+    @cached_property
+    def _new_gaps(self) -> list[Gap]:
+        """The gaps that the change adds or edits, unless quorate.toml declares them."""
+        project = self.head.project
+        return [
+            gap
+            for gap in self.head.gaps
+            if not (project and (project.leaves_unchecked(gap.path) or project.excludes(gap.path)))
+            and any(map(self._is_newly_unchecked, _files_at(gap.path)))
+        ]
 
     def _edit_of(self, omission: Omission, project: Project) -> Iterator[Regression]:
         earlier = _matches(omission, self.in_base(project.root))
@@ -92,6 +115,8 @@ def _narrowed(old: Project, new: Project) -> Iterator[Regression]:
         patterns = {omission.pattern for omission in olds}
         for omission in (omission for omission in news if omission.pattern not in patterns):
             yield _warning(f"The change {verb.format(omission.pattern)}.", omission.place)
+    if new.allows_unlisted and not old.allows_unlisted:
+        yield _warning("The change lets unlisted clusters pass.", Place.of(new.file))
     baselines = {entry.name for entry in old.entries if entry.is_baseline}
     for entry in (e for e in new.entries if e.is_baseline and e.name not in baselines):
         text = f"The change makes {entry.name} a baseline, which does not have to pass."

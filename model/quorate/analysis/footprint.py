@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, S
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
+from math import inf
 from pathlib import Path
 from typing import Any
 
@@ -28,7 +29,12 @@ from quorate.families.deployment.recognition import (
     all_below,
     text_of,
 )
-from quorate.families.deployment.relevance import is_document
+from quorate.families.deployment.relevance import (
+    CHANGES_SETTINGS,
+    TOOLS,
+    configures_other_program,
+    is_document,
+)
 from quorate.families.deployment.sources import source_of
 
 _KUBERNETES = "kubernetes"
@@ -105,7 +111,11 @@ def _relevant_files(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
     is_deployment = any(_kind_of(file) for file in files.values())
 
     def matters(key: Path | str, file: Path) -> bool:
-        if file in used or isinstance(key, str):
+        if isinstance(key, str):
+            return True
+        if configures_other_program(file) and not _kind_of(file):
+            return False
+        if file in used:
             return True
         may_matter = is_candidate(file) and not is_document(file)
         return may_matter and (has_cluster_word(file) or not is_deployment)
@@ -114,7 +124,7 @@ def _relevant_files(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
 
 
 def contents(file: Path, nodes: Collection[str] = ()) -> object:
-    """Return the lines of a file without comments, and without the services of other programs."""
+    """Return the text of a file without comments, and without the services of other programs."""
     if not os.path.isfile(file):
         return os.path.islink(file) and os.readlink(file)
     try:
@@ -127,7 +137,7 @@ def contents(file: Path, nodes: Collection[str] = ()) -> object:
         lines = (line.rstrip() for line in (part or text).split("\n"))
         # In a saved terminal, a command can follow a #.
         is_pasted = file.suffix in PASTED
-        return [line for line in lines if line and (is_pasted or line.lstrip()[0] != "#")]
+        return "\n".join(line for line in lines if line and (is_pasted or line.lstrip()[0] != "#"))
     return content
 
 
@@ -184,11 +194,12 @@ def _cluster_part(files: Sequence[Path], nodes: Collection[str]) -> str:
     """
     with suppress(InputError, yaml.YAMLError, RecursionError):
         parts = [
-            _Part(name, yaml.serialize(node), " ".join(_scalars(node, _CLIENT_KEYS)), file.parent)
+            _Part(name, yaml.serialize(node, width=inf), " ".join(_scalars(node, _CLIENT_KEYS)), file.parent)
             for file in files
             for document in yaml.compose_all(_text(file), yaml.SafeLoader)
             for name, node in _parts(document, _kind_of(file))
         ]
+        parts = [part for part in parts if part.name.lower() in nodes or not part.is_tool]
         names = {part.name for part in parts if part.is_member(nodes)}
         related = [p for p in parts if p.name in {*names, "", "default"} or p.acts_on(names)]
         for referring in related:
@@ -210,6 +221,13 @@ class _Part:
     text: str
     definition: str
     folder: Path
+
+    @property
+    def is_tool(self) -> bool:
+        """Whether the part only runs proxies or monitoring tools, without a script of its own."""
+        images = re.findall(r"(?m)^[ -]*image: .*?([^/\s]+)$", self.text)
+        may_configure = CHANGES_SETTINGS.search(self.text) or re.search(r"sh\b|build:", self.text)
+        return bool(images) and all(map(TOOLS.search, images)) and not may_configure
 
     def is_member(self, nodes: Collection[str]) -> bool:
         is_product = _PRODUCT.search(f"{self.name} {self.definition}")

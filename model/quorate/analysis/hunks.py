@@ -19,6 +19,8 @@ from quorate.checker.family import Loaded
 from quorate.checker.files import read_text
 from quorate.errors import InputError, Place
 
+MOST_READINGS = 60
+"""A cluster is read again without at most this many of its changes."""
 _MOST_LINES_PAIRED = 200
 """Finding the most similar old line for each new line takes quadratic time."""
 _WORD = re.compile(r"\w[\w.-]*")

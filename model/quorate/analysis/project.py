@@ -5,6 +5,8 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
+from functools import cached_property
+from itertools import product
 from pathlib import Path, PurePosixPath, PureWindowsPath
 from typing import Any
 
@@ -18,6 +20,7 @@ from quorate.families.kit.supplement import Table
 from quorate.families.kit.toml import parse_toml
 
 MOST_ENTRIES = 5000
+_MOST_DOUBLE_STARS = 6
 
 _PATHS = {"type": "array", "items": {**TEXT, "minLength": 1}}
 _NAME = {**TEXT, "description": "The name in reports, by which compare pairs the two revisions."}
@@ -48,7 +51,15 @@ def _tables(keys: dict[str, Any], *required: str) -> dict[str, Any]:
 
 
 _KEYS = {
-    "exclude": {**_PATHS, "description": "Patterns for the paths that are not searched."},
+    "allow_unlisted": {
+        "type": "boolean",
+        "description": "Whether a cluster that is neither listed nor unchecked is only a warning.",
+        "default": True,
+    },
+    "exclude": {
+        **_PATHS,
+        "description": "Patterns for the paths that are not searched. A * also matches a slash.",
+    },
     "clusters": _tables(_CLUSTER_KEYS, "name", "files"),
     "specs": _tables(_SPEC_KEYS, "name", "files"),
     "unchecked": _tables(_UNCHECKED_KEYS, "path", "reason"),
@@ -92,12 +103,17 @@ class Omission:
     def matches(self, relative: PurePosixPath) -> bool:
         """Whether the pattern matches a path or a folder above it, other than the root."""
         paths = (relative, *relative.parents[:-1])
-        patterns = {self.pattern, self.pattern.removeprefix("**/")}
         texts = [str(path) for path in paths]
         if "/" not in self.pattern and not self.reason:
             texts += relative.parts
         # A name may contain brackets, so it also matches itself.
-        return any(t == p or fnmatchcase(t, p) for t in texts for p in patterns)
+        return any(t == p or fnmatchcase(t, p) for t in texts for p in self._spellings)
+
+    @cached_property
+    def _spellings(self) -> list[str]:
+        """The pattern with and without each **/, which also stands for no folder at all."""
+        first, *parts = re.split(r"(?<![^/])\*\*/", self.pattern, maxsplit=_MOST_DOUBLE_STARS)
+        return ["".join(one) for one in product([first], *((p, f"**/{p}") for p in parts))]
 
 
 @dataclass(frozen=True)
@@ -109,6 +125,7 @@ class Project:
     entries: Sequence[Entry] = ()
     excluded: Sequence[Omission] = ()
     unchecked: Sequence[Omission] = ()
+    allows_unlisted: bool = True
 
     @classmethod
     def read(cls, file: Path, root: Path | None = None) -> "Project":
@@ -128,7 +145,8 @@ class Project:
             entry = _entry(row, root)
             if entries.setdefault(entry.name.casefold(), entry) is not entry:
                 raise InputError("a cluster has this name too; rename one of them", entry.place)
-        return cls(file, root, [*entries.values()], excluded, unchecked)
+        allows_unlisted = table.get("allow_unlisted", bool) is not False
+        return cls(file, root, [*entries.values()], excluded, unchecked, allows_unlisted)
 
     def relative(self, path: Path) -> PurePosixPath:
         return PurePosixPath(Path(os.path.relpath(path, self.root)).as_posix())

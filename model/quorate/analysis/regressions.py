@@ -10,16 +10,13 @@ from dataclasses import replace
 from itertools import chain
 
 from quorate.analysis.hunks import with_new_names
-from quorate.analysis.revision import Revision, renamings, verdicts_of
+from quorate.analysis.lost_properties import lost_properties, regression_of
+from quorate.analysis.revision import Revision, RevisionPair, holds, renamings, verdicts_of
 from quorate.analysis.takeover_regressions import takeover_regressions
-from quorate.checker.claim import Acceptance, Expectation
-from quorate.checker.comparison import is_comparable
+from quorate.checker.claim import Acceptance
 from quorate.checker.fault_scope import SingleFault
-from quorate.checker.property_types import is_guarantee, type_of
-from quorate.checker.results import Mark, Result
-from quorate.checker.single_faults import fault_in
+from quorate.checker.results import Mark
 from quorate.errors import Place
-from quorate.report.builder import ending
 from quorate.report.comparison import Regression
 from quorate.report.designs import REQUIREMENTS, row_title
 from quorate.report.faults import Fate
@@ -38,18 +35,20 @@ _HAZARDS = {
 
 def regressions(before: Revision, after: Revision) -> list[Regression]:
     """Return everything that is worse after a change, including what only deserves a warning."""
+    pair = RevisionPair(before, after)
     outages = {outage.title: outage for outage in _new_outages(before, after)}
     return [
-        *_new_defects(before, after).values(),
+        *_new_defects(pair),
         *outages.values(),
-        *_lost_properties(before, after),
+        *lost_properties(pair),
+        *_lost_start_orders(pair),
         *_lost_safeguards(before, after),
         *(one for one in _newly_accepted(before, after) if one.title not in outages),
         *_wider_acceptances(before, after),
-        *_new_hazards(before, after),
-        *_unknown_faults(before, after),
+        *_new_hazards(pair),
+        *_unknown_faults(pair),
         *_new_doubts(before, after),
-        *takeover_regressions(before, after, is_prescribed=_drops_manual_votes(before, after)),
+        *takeover_regressions(before, after, is_prescribed=pair.drops_manual_votes),
     ]
 
 
@@ -87,7 +86,7 @@ def improvements(before: Revision, after: Revision) -> list[str]:
     titles = [
         title
         for title in verdicts.differing
-        if _holds(verdicts.after[title]) and not _holds(verdicts.before[title])
+        if holds(verdicts.after[title]) and not holds(verdicts.before[title])
     ]
     named = {"Now survived": steps, "Now proved": titles}
     return [f"{label}: {some(names)}." for label, names in named.items() if names]
@@ -103,89 +102,25 @@ def _survives_two_crashes(revision: Revision) -> bool:
     return bool(impacts) and not any(impact.is_outage or impact.doubt for impact in impacts)
 
 
-def _widens_isolation(before: Revision, after: Revision) -> bool:
-    """Whether isolation now includes a node that keeps its own path to the witness.
+def _lost_start_orders(pair: RevisionPair) -> Iterator[Regression]:
+    """Yield each proved order that no chain of dependencies keeps, although both ends remain."""
+    before, after = pair.before, pair.after
+    old, new = (side.loaded.family.start_order(side.loaded.config) for side in (before, after))
+    if old == new:
+        return
+    import networkx as nx  # noqa: PLC0415 - It is slow to import.
 
-    That is a fault which was not tried before, so its effect does not make the cluster worse.
-    """
-    return after.layout.has_separate_witness_path and not before.layout.has_separate_witness_path
-
-
-def _drops_manual_votes(before: Revision, after: Revision) -> bool:
-    """Whether nodes lose their votes, and only in manual sites, as Microsoft prescribes."""
-    old, new = ({n.name for n in side.layout.nodes if n.votes} for side in (before, after))
-    manual = {node.name for node in after.layout.nodes if node.site in after.layout.manual_sites}
-    return bool(old - new) and old - new <= manual
-
-
-def _excuses_isolation(before: Revision, after: Revision) -> bool:
-    """Whether the change is not to blame if an isolated node can now win the witness."""
-    return _widens_isolation(before, after) or _drops_manual_votes(before, after)
-
-
-def _is_limit_of_isolation(result: Result) -> bool:
-    """Whether one isolated node refutes an optional property in every design of this kind."""
-    claim, trace = result.claim, result.counterexample
-    if trace is None or not claim.limit or claim.expectation is not Expectation.OPEN:
-        return False
-    fault = fault_in(claim, trace)
-    return fault is not None and fault.kind == "isolate"
-
-
-def _is_incidental(result: Result, revision: Revision) -> bool:
-    """Whether a property is neither a guarantee, nor about a service or a single fault."""
-    declared = type_of(result.claim.name, revision.loaded.family.property_types)
-    return bool(declared and not (result.claim.about or declared.is_guarantee or declared.fault))
-
-
-def _holds(result: Result) -> bool:
-    return result.verdict in {"proved", "proved on condition"}
-
-
-def _lost_properties(before: Revision, after: Revision) -> Iterator[Regression]:
-    verdicts = verdicts_of(before, after)
-    parts = {"", *(result.claim.about for result in after.results)}
-    # A service that loses its properties may still exist, but without protection.
-    renamed = renamings(before, after) or {}
-    was_skipped = before.skipped | {with_new_names(text, renamed) for text in before.skipped}
-    skips_more = before.loaded.family is not after.loaded.family or after.skipped - was_skipped
-    # A requirement can pass to another service, as from a deleted availability group to its host.
-    passed_on = {
-        old.claim.name
-        for title, old in verdicts.before.items()
-        if old.claim.about and _holds(old) and title not in verdicts.after
-        if old.claim.about not in renamed
-    }
-    for title in verdicts.verdicts:
-        old, new = verdicts.before.get(title), verdicts.after.get(title)
-        if old and not new and (name := renamed.get(old.claim.about)):
-            new = verdicts.after.get(name.join(title.rsplit(old.claim.about, 1)))
-        if new and _excuses_isolation(before, after) and _is_limit_of_isolation(new):
-            continue
-        if new and new.reason in _new_defects(before, after):
-            continue
-        inherits = new and not old and new.mark is Mark.FAIL and new.claim.name in passed_on
-        if new and (inherits or title in verdicts.worse):
-            yield _lost(Mark.FAIL, title, new, after)
-        elif old and old.claim.expectation is Expectation.HOLDS and old.counterexample is None:
-            must_stay = is_guarantee(old.claim.name, before.loaded.family.property_types)
-            now = new or (after.on_request(title) if old.claim.about in parts else None)
-            if now and (now.counterexample is not None or (_holds(old) and now.is_undecided)):
-                is_tolerated = now.accepted and not must_stay
-                yield _lost(Mark.WARNING if is_tolerated else Mark.FAIL, title, now, after)
-            elif not new and (must_stay or (_holds(old) and not now)):
-                if _drops_manual_votes(before, after) and _is_incidental(old, before):
-                    continue  # Some properties apply only while every node votes.
-                is_retired = old.claim.about not in parts and not skips_more
-                is_harmless = is_retired or not must_stay or (now and _holds(now))
-                mark = Mark.WARNING if is_harmless else Mark.FAIL
-                text = f"{title} is no longer checked."
-                yield Regression(mark, old.claim.name, title, text, Place(after.loaded.source))
-        elif new and new.mark.rank <= Mark.ACCEPTED.rank and not _holds(new):
-            is_new = not old or (_holds(old) and is_comparable(old.query, new.query))
-            was_limit = old and old.mark is Mark.LIMIT and new.mark is Mark.WARNING
-            if is_new or was_limit:
-                yield _lost(Mark.WARNING, title, new, after)
+    old_graph, new_graph = (nx.from_dict_of_lists({**o}, nx.DiGraph) for o in (old, new))
+    # An order that contradicts what the resources need has to be changed.
+    refuted = (r for r in before.results if r.counterexample is not None)
+    is_wrong = any(result.claim.name == "online-needs-dependencies" for result in refuted)
+    if is_wrong or not nx.is_directed_acyclic_graph(old_graph):
+        return
+    for step in (step for step in old if step in new):
+        lost = nx.descendants(old_graph, step) - nx.descendants(new_graph, step)
+        if remaining := sorted(lost & new.keys()):
+            text = as_sentence(f"{step} no longer waits for {some(remaining)}")
+            yield Regression(Mark.FAIL, "", step, text, Place(after.loaded.source))
 
 
 def _lost_safeguards(before: Revision, after: Revision) -> Iterator[Regression]:
@@ -196,17 +131,6 @@ def _lost_safeguards(before: Revision, after: Revision) -> Iterator[Regression]:
         if name in earlier and not is_on:
             text = f"The cluster no longer has {name}."
             yield Regression(Mark.FAIL, "", name, text, Place(after.loaded.source))
-
-
-def _lost(mark: Mark, title: str, result: Result, after: Revision) -> Regression:
-    family, config = after.loaded.family, after.loaded.config
-    if result.counterexample is not None:
-        text = family.wording(config, ending(result, family))
-    else:
-        text = f"{title} is now {result.verdict_text}"
-        text += f": {result.reason}." if result.reason else "."
-    place = result.place or Place(after.loaded.source)
-    return Regression(mark, result.claim.name, title, text, place)
 
 
 def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
@@ -294,8 +218,9 @@ def _wider_acceptances(before: Revision, after: Revision) -> Iterator[Regression
         yield Regression(Mark.WARNING, "", text, text, new.place, kind="acceptance")
 
 
-def _new_hazards(before: Revision, after: Revision) -> Iterator[Regression]:
+def _new_hazards(pair: RevisionPair) -> Iterator[Regression]:
     """Yield the faults that newly risk data. A hazard that moves with the primary is not new."""
+    before, after = pair.before, pair.after
     pairs = [(old, after.impacts[s]) for s, old in before.impacts.items() if s in after.impacts]
     pairs = [(old, new) for old, new in pairs if not old.unknown]
     for fate, effect in _HAZARDS.items():
@@ -308,7 +233,7 @@ def _new_hazards(before: Revision, after: Revision) -> Iterator[Regression]:
             and not any(fate in new.certain for _, new in pairs)
         )
         for old, new in pairs:
-            is_excused = _excuses_isolation(before, after) and fate not in new.certain
+            is_excused = pair.excuses_isolation and fate not in new.certain
             if fate is Fate.CUT_OFF and (old.is_fatal or is_excused):
                 continue
             if fate in new.fates - old.fates and now[new.kind] > earlier[new.kind]:
@@ -323,27 +248,23 @@ def _of_fault(mark: Mark, impact: Impact, effect: str, after: Revision) -> Regre
     return Regression(mark, "", impact.fault.step, text, Place(after.loaded.source), is_fault=True)
 
 
-def _unknown_faults(before: Revision, after: Revision) -> Iterator[Regression]:
+def _unknown_faults(pair: RevisionPair) -> Iterator[Regression]:
+    before, after = pair.before, pair.after
     steps: dict[str, list[str]] = {}
     for step, new in after.impacts.items():
         if new.unknown and not (step in before.impacts and before.impacts[step].is_fatal):
             steps.setdefault(new.unknown, []).append(step)
     for reason, same in steps.items():
-        if reason in _new_defects(before, after):
+        if reason in pair.new_defects:
             continue
         quoted = some([f'"{step}"' for step in same])
         text = f"The effect of {quoted} cannot be compared: {reason}."
         yield Regression(Mark.UNKNOWN, "", same[0], text, Place(after.loaded.source))
 
 
-def _new_defects(before: Revision, after: Revision) -> dict[str, Regression]:
-    """Return the new defects by their texts, which are the reasons of what they leave unknown."""
-    known = {note.text for note in before.loaded.defects}
-    return {
-        note.text: Regression(Mark.FAIL, note.id, note.text, as_sentence(note.text), note.place)
-        for note in after.loaded.defects
-        if note.text not in known
-    }
+def _new_defects(pair: RevisionPair) -> Iterator[Regression]:
+    for note in pair.new_defects.values():
+        yield Regression(Mark.FAIL, note.id, note.text, as_sentence(note.text), note.place)
 
 
 def _new_doubts(before: Revision, after: Revision) -> Iterator[Regression]:
@@ -355,10 +276,10 @@ def _new_doubts(before: Revision, after: Revision) -> Iterator[Regression]:
         if is_new and note.is_warning and note not in after.loaded.defects:
             yield Regression(Mark.WARNING, note.id, note.id, as_sentence(note.text), note.place)
     assumed = {q.id or q.text for result in before.results for q in result.qualifiers}
-    proved = {result.title for result in before.results if _holds(result)}
+    proved = {result.title for result in before.results if holds(result)}
     for result in (result for result in after.results if result.title in proved):
         for condition in result.qualifiers:
             if (key := condition.id or condition.text) not in assumed and not condition.decided_by:
                 assumed.add(key)
                 text = f"{result.title} now holds only if {condition.text}."
-                yield replace(_lost(Mark.WARNING, result.title, result, after), text=text)
+                yield replace(regression_of(Mark.WARNING, result.title, result, after), text=text)

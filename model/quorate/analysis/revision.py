@@ -8,12 +8,14 @@ from math import inf
 from typing import Any
 
 from quorate.analysis.availability import estimated
+from quorate.analysis.hunks import with_new_names
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.cross_check import Contradicted, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import SingleFault
 from quorate.checker.layout import Layout, Mappable, placement_of
+from quorate.checker.notes import Note
 from quorate.checker.objectives import Estimate, takeovers_of
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark, Result
@@ -218,10 +220,65 @@ class Revision:
         return {*self.loaded.family.not_checked(self.loaded.config)}
 
     @cached_property
+    def subjects(self) -> set[str]:
+        """The services that have properties. The empty name stands for the cluster itself."""
+        return {"", *(result.claim.about for result in self.results)}
+
+    @cached_property
     def names(self) -> set[str]:
         """The names of the nodes and sites."""
         faults = [impact.fault for impact in self.impacts.values()]
         return {name for fault in faults for name in (fault.part, *fault.takes_down)}
+
+
+@dataclass(frozen=True)
+class RevisionPair:
+    """The facts about a change that several kinds of regression depend on."""
+
+    before: Revision
+    after: Revision
+
+    @cached_property
+    def verdicts(self) -> Comparison:
+        return verdicts_of(self.before, self.after)
+
+    @cached_property
+    def renamed(self) -> dict[str, str]:
+        return renamings(self.before, self.after) or {}
+
+    @cached_property
+    def new_defects(self) -> dict[str, Note]:
+        """The new defects by their texts, which are the reasons of what they leave unknown."""
+        known = {note.text for note in self.before.loaded.defects}
+        return {note.text: note for note in self.after.loaded.defects if note.text not in known}
+
+    @cached_property
+    def skips_more(self) -> bool:
+        """Whether something still exists, but is no longer checked."""
+        before, after = self.before, self.after
+        skipped = before.skipped | {with_new_names(text, self.renamed) for text in before.skipped}
+        return before.loaded.family is not after.loaded.family or bool(after.skipped - skipped)
+
+    @cached_property
+    def drops_manual_votes(self) -> bool:
+        """Whether nodes lose their votes, and only in manual sites, as Microsoft prescribes."""
+        old, new = self.before.layout, self.after.layout
+        lost = {n.name for n in old.nodes if n.votes} - {n.name for n in new.nodes if n.votes}
+        return bool(lost) and lost <= {n.name for n in new.nodes if n.site in new.manual_sites}
+
+    @property
+    def excuses_isolation(self) -> bool:
+        """Whether the change is not to blame if an isolated node can now win the witness.
+
+        A newly described path to the witness adds a fault that was not tried before.
+        """
+        old, new = self.before.layout, self.after.layout
+        has_new_path = new.has_separate_witness_path and not old.has_separate_witness_path
+        return has_new_path or self.drops_manual_votes
+
+
+def holds(result: Result) -> bool:
+    return result.verdict in {"proved", "proved on condition"}
 
 
 def _properties(checked: Checked) -> list[Result]:

@@ -10,6 +10,7 @@ from typing import Any
 from quorate.analysis.discovery import Scan
 from quorate.analysis.footprint import companions_of
 from quorate.analysis.found import Found, database_of
+from quorate.analysis.influence import affected_by
 from quorate.analysis.loading import (
     PROJECT_FILE,
     arguments_by_cluster,
@@ -62,7 +63,10 @@ class Survey:
 
     @classmethod
     def of_scan(cls, scan: Scan) -> "Survey":
-        gaps = [Gap(path, reason) for path, reason in scan.unchecked.items()]
+        gaps = [
+            Gap(path, reason, acts_on=affected_by(Found.refused(path, reason), scan.clusters))
+            for path, reason in scan.unchecked.items()
+        ]
         return cls(scan.root, scan.clusters, gaps, scan=scan)
 
     @classmethod
@@ -86,15 +90,22 @@ class Survey:
             if _is_in(path, root):
                 gaps.append(Gap(path, omission.reason or "excluded from the search"))
         scan = Scan(root, output, project.excludes) if root.is_dir() else None
+        is_strict = not project.allows_unlisted
         if scan and not project.entries:
             found = cls.of_scan(scan)
             paths = {one: anchor_of(one, root) for one in found.clusters}
             clusters = [one for one in paths if not project.leaves_unchecked(paths[one])]
-            gaps += (gap for gap in found.gaps if not project.leaves_unchecked(gap.path))
+            gaps += (
+                replace(gap, is_unlisted=is_strict, stops_check=is_strict)
+                for gap in found.gaps
+                if not project.leaves_unchecked(gap.path)
+            )
         for one in unlisted(scan, clusters) if scan and project.entries else ():
             if not project.leaves_unchecked(path := anchor_of(one, project.root)):
                 reason = one.outcome.reason if isinstance(one.outcome, InputError) else _UNLISTED
-                gaps.append(Gap(path, reason, is_unlisted=True))
+                # Without one of its own files, a cluster's proofs are about something else.
+                stops, targets = is_strict or reason == _ADD_IT, affected_by(one, clusters)
+                gaps.append(Gap(path, reason, is_unlisted=True, stops_check=stops, acts_on=targets))
         return cls(root, clusters, [*dict.fromkeys(gaps)], project, scan)
 
     @property

@@ -6,11 +6,12 @@ cluster or its status is listed as not checked.
 
 import os
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 from quorate.analysis.damaged_files import why_damaged
 from quorate.analysis.found import Found, database_of
+from quorate.analysis.influence import families_changed_by, has_commands_for, is_script, kustomized
 from quorate.analysis.loading import project_file_for
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.family import HEAD, head_of
@@ -25,19 +26,12 @@ from quorate.families.deployment.recognition import (
     DatabaseFiles,
     text_of,
 )
-from quorate.families.deployment.relevance import may_change_deployment
 from quorate.families.deployment.sources import entry_points, source_of
 from quorate.families.kit.health.recognition import has_status, is_backup, may_be_output, plain_text
 
 TEMPLATES = {".j2", ".jinja", ".jinja2", ".erb", ".epp", ".tmpl", ".tpl", ".tftpl"}
 
 _DATABASES = ("patroni", "sentinel", "etcd")
-_CHANGES_CLUSTER = re.compile(
-    r"(?m)(?:^|[\s;&|(\"'])(?:pcs|crm|crm_(?:attribute|resource|standby)|cibadmin|pvecm|ha-manager)"
-    r" (?=[a-z-])(?![^;&|\n]{0,200}?(?:\b(?:status|show|config|list|nodes|query|cleanup|version"
-    r"|help|locate)\b|-Q\b))|\b(?:Add|Set|Remove)-Cluster[A-Z]"
-)
-"""A call of a cluster tool counts as a change, unless it is known to be harmless."""
 _OVERLAY_KEY = re.compile(
     r"(?m)^(?!(?:apiVersion|kind|metadata|resources|bases|namespace|labels|common\w+):)\w+:"
 )
@@ -73,19 +67,19 @@ def why_unchecked(path: Path, clusters: Sequence[Found]) -> str | None:
     if path.stem == "kustomization":
         files = {file for cluster in clusters if cluster.loaded for file in cluster.files_read}
         is_relevant = _OVERLAY_KEY.search(text) and any(
-            file in files and has_cluster_word(file) for file in _resources(path, set())
+            file in files and has_cluster_word(file) for file in kustomized(path, set())
         )
         return f"this kustomization changes a cluster; {_RENDER}" if is_relevant else None
     if path.suffix.lower() in TEMPLATES or path.suffix == ".template":
         # A deployment's reader judges the templates that its containers or roles may use.
         is_judged = any(owner.is_deployment or entry_points(owner.path) for owner in owners)
-        is_cluster = _CLUSTER_TEMPLATE.search(text) or _CHANGES_CLUSTER.search(text)
+        is_cluster = _CLUSTER_TEMPLATE.search(text) or families_changed_by(path)
         return f"this is a template; {_RENDER}" if is_cluster and not is_judged else None
     if any(_doubts_unread(owner, path) for owner in owners):
         return None
     if is_saved_status(path):
         return "this looks like a saved status; put it beside its cluster's files, as a .txt file"
-    if _may_change_cluster(path, text, clusters):
+    if _may_change_cluster(path, clusters):
         return (
             "this script may change a cluster; check an export of the result, or list a pcs or "
             "crm script after the one that builds the cluster"
@@ -107,23 +101,10 @@ def _doubts_unread(cluster: Found, path: Path) -> bool:
     return any(note.id == "not-read" or Path(note.place.source) == path for note in notes)
 
 
-def _may_change_cluster(path: Path, text: str, clusters: Sequence[Found]) -> bool:
-    if path.suffix.lower() not in {".sh", ".bash", ".ps1"} and not text_of(path).startswith("#!"):
-        return False
-    # Applications have many scripts that talk to a database, so only those nearby count.
-    databases = (one for one in clusters if one.path.is_file() and one.loaded and database_of(one))
-    is_near = any(one.path.parent in path.parents[:2] for one in databases)
-    return bool(_CHANGES_CLUSTER.search(text)) or (is_near and may_change_deployment(path, ()))
-
-
-def _resources(kustomization: Path, seen: set[Path]) -> Iterator[Path]:
-    """Yield the files that a kustomization names, also through the folders that it names."""
-    seen.add(kustomization)
-    for name in re.findall(r"[\w./-]+", text_of(kustomization)):
-        path = Path(os.path.normpath(kustomization.parent / name))
-        yield path
-        for other in {*path.glob("kustomization.y*ml")} - seen if os.path.isdir(path) else ():
-            yield from _resources(other, seen)
+def _may_change_cluster(path: Path, clusters: Sequence[Found]) -> bool:
+    if is_script(path) and families_changed_by(path) - {*_DATABASES}:
+        return True
+    return any(has_commands_for(path, cluster) for cluster in clusters)
 
 
 def is_saved_status(path: Path) -> bool:

@@ -355,6 +355,13 @@ class ClaimSource(Protocol[C]):
         """
         return {}
 
+    def start_order(self, config: C) -> Mapping[str, Sequence[str]]:
+        """Return every step, such as "the start of web", with the steps that it has to wait for.
+
+        `compare` fails if two steps remain, but one no longer waits for the other.
+        """
+        return {}
+
     def variants(self, config: C) -> Iterable[Variant]:
         """Other versions of the program, if the file does not say which one runs."""
         return ()

@@ -49,6 +49,8 @@ class Conditional:
     condition: str
     is_often_false: bool = False
     """Whether ordinary set-ups break the condition, so that a summary must name it first."""
+    is_about_unread: bool = False
+    """Whether the condition is about a part of the files that was not read."""
 
 
 @dataclass(frozen=True)
@@ -86,6 +88,19 @@ class NoteType:
     is_present_state: bool = False
     former_id: str = ""
     """The id that these notes had in an earlier release, under which files still accept them."""
+
+    @property
+    def reports_unread(self) -> bool:
+        """Whether a part of the files may matter, but was not understood."""
+        match self.effect:
+            case NoEffect() | Defect():
+                return False
+            case Undecided():
+                return not self.is_present_state
+            case InConfig(outcome):
+                return outcome == "unknown"
+            case Conditional():
+                return self.effect.is_about_unread
 
 
 @dataclass(frozen=True)

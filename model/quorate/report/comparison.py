@@ -10,14 +10,13 @@ from typing import Any
 from quorate.checker.comparison import Comparison
 from quorate.checker.results import Mark, place_json
 from quorate.errors import (
-    ALL_AS_EXPECTED,
     NOT_AS_EXPECTED,
     NOT_USABLE,
     UNDECIDED,
     InputError,
     Place,
 )
-from quorate.report.coverage import Gap, not_checked
+from quorate.report.coverage import Gap, coverage_exit_code, not_checked
 from quorate.report.designs import DesignTable
 from quorate.report.excerpts import Vocabulary, excerpt
 from quorate.report.findings import Change, Finding, Hint, Report, titled
@@ -143,6 +142,8 @@ class ClusterChange:
         rest = (one for one in others if one.title not in {first.title, step})
         if titles := [f'"{one.title}"' if one.is_fault else one.title for one in rest]:
             yield escaped(f"Also affected: {some([*dict.fromkeys(titles)])}.")
+        if first.mark is Mark.UNKNOWN and self.arguments and not first.kind:
+            yield Hint.of("Resolve this doubt first", f"quorate check {self.arguments} -v")
         if step:
             yield Hint.of("Details", f"quorate what-if {self.arguments} {shell_word(step)}")
 
@@ -187,7 +188,7 @@ class CompareReport(Comparison):
     gaps: Sequence[Gap] = field(default=(), kw_only=True)
     """The paths that are not checked after the change."""
     coverage: Sequence[Regression] = field(default=(), kw_only=True)
-    """The warnings about paths that the change adds to the gaps, or changes in them."""
+    """The findings about the gaps that the change adds or edits, or that stop the check."""
 
     @classmethod
     def of_cluster(cls, change: ClusterChange) -> "CompareReport":
@@ -224,7 +225,7 @@ class CompareReport(Comparison):
     @property
     def exit_code(self) -> int:
         worst = self.clusters[0].status if self.clusters else Status.SAME
-        return _EXIT_CODES.get(worst, ALL_AS_EXPECTED)
+        return _EXIT_CODES.get(worst, coverage_exit_code(self.gaps))
 
     @cached_property
     def report(self) -> Report:
@@ -255,6 +256,7 @@ class CompareReport(Comparison):
             tally=", ".join(parts),
             findings=sorted(findings, key=lambda finding: finding.mark.rank),
             changes=changes,
+            has_no_cluster=not any(cluster.after for cluster in self.clusters),
             not_checked=not_checked(self.gaps),
             conditions={
                 escaped(f"{text} (for {cluster.place})"): ""

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.checker.results import Mark
-from quorate.errors import ALL_AS_EXPECTED, Place
+from quorate.errors import ALL_AS_EXPECTED, UNDECIDED, Place
 from quorate.report.findings import Finding, Report
 from quorate.text import escaped
 
@@ -17,6 +17,14 @@ class Gap:
     path: Path
     reason: str
     is_unlisted: bool = False
+    stops_check: bool = False
+    """Whether the result is UNKNOWN until quorate.toml accounts for the path."""
+    acts_on: tuple[str, ...] = ()
+    """The sources of the checked clusters that the file may change."""
+
+    @property
+    def mark(self) -> Mark:
+        return Mark.UNKNOWN if self.stops_check else Mark.WARNING
 
     @property
     def place(self) -> Place:
@@ -25,6 +33,8 @@ class Gap:
     @property
     def warning(self) -> str:
         text = f"{self.place} is not checked: {self.reason.rstrip('.')}."
+        if self.stops_check or self.acts_on:
+            return f"{text} To leave it out, list it under [[unchecked]] in quorate.toml."
         return f"{text} To silence this, list it under [[unchecked]]." if self.is_unlisted else text
 
 
@@ -32,10 +42,14 @@ def not_checked(gaps: Sequence[Gap]) -> dict[str, str]:
     return {escaped(str(gap.place)): escaped(gap.reason) for gap in gaps}
 
 
+def coverage_exit_code(gaps: Sequence[Gap]) -> int:
+    return UNDECIDED if any(gap.stops_check for gap in gaps) else ALL_AS_EXPECTED
+
+
 def coverage_reports(gaps: Sequence[Gap]) -> list[Report]:
     """Return the report that follows those of the clusters, if anything is not checked."""
     findings = [
-        Finding(Mark.WARNING, escaped(gap.warning), gap.place, regression=("", str(gap.place)))
+        Finding(gap.mark, escaped(gap.warning), gap.place, regression=("", str(gap.place)))
         for gap in gaps
         if gap.is_unlisted
     ]
@@ -43,7 +57,7 @@ def coverage_reports(gaps: Sequence[Gap]) -> list[Report]:
         "coverage",
         "The coverage of the repository",
         None,
-        ALL_AS_EXPECTED,
+        coverage_exit_code(gaps),
         findings=findings,
         not_checked=not_checked(gaps),
         is_coverage=True,

@@ -235,6 +235,8 @@ class Report:
     objectives: Sequence[ObjectiveResult] = ()
     timers: Sequence[str] = ()
     """Lines with the timers behind the `estimate`, for verbose output."""
+    has_no_cluster: bool = False
+    """Whether this is a comparison after which no cluster is left to check."""
 
     @classmethod
     def of_error(cls, error: InputError, cluster: Place | None = None) -> "Report":
@@ -258,7 +260,13 @@ class Report:
 
     @property
     def label(self) -> str:
+        if self.checks_nothing and not self.exit_code:
+            return NOTHING_CHECKED
         return "baseline" if self.is_baseline else self.mark.value
+
+    @property
+    def checks_nothing(self) -> bool:
+        return self.is_coverage or self.has_no_cluster
 
     @property
     def title(self) -> str:
@@ -369,6 +377,7 @@ def report_schema() -> dict[str, Any]:
     )
 
 
+NOTHING_CHECKED = "nothing checked"
 NOUNS = {
     Mark.WARNING: "warning",
     Mark.ACCEPTED: "accepted finding",

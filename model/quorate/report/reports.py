@@ -26,7 +26,7 @@ from quorate.checker.results import (
 from quorate.checker.shared_causes import SharedCauses
 from quorate.errors import NOT_USABLE, InputError, Place, worst_exit_code
 from quorate.report.builder import ReportBuilder, check_exit_code
-from quorate.report.coverage import Gap, coverage_reports
+from quorate.report.coverage import Gap, coverage_exit_code, coverage_reports
 from quorate.report.findings import Report, report_schema
 from quorate.report.text.results import summary
 from quorate.report.text.specs import are_of_specs
@@ -257,7 +257,8 @@ class CheckReport:
     def exit_code(self) -> int:
         """The command's exit code. An unknown result counts only if the property is required."""
         required = (checked for checked in self.clusters if not checked.loaded.is_baseline)
-        codes = (check_exit_code(one.loaded, one.results, one.estimate) for one in required)
+        codes = [check_exit_code(one.loaded, one.results, one.estimate) for one in required]
+        codes.append(coverage_exit_code(self.gaps))
         return NOT_USABLE if self.errors or self.unreadable else worst_exit_code(codes)
 
     @property

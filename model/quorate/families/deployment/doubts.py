@@ -10,7 +10,14 @@ from quorate.families.deployment.records import readable
 from quorate.families.deployment.storage import is_in_memory
 from quorate.families.deployment.value_types import COUNT, FLAG, POSITIVE
 from quorate.families.deployment.values import Value, has_placeholder
-from quorate.families.kit.settings import Cause, Condition, SettingsTable, Unmodelled, unmodelled
+from quorate.families.kit.settings import (
+    NESTED_VALUE,
+    Cause,
+    Condition,
+    SettingsTable,
+    Unmodelled,
+    unmodelled,
+)
 from quorate.text import written
 
 Claims: TypeAlias = tuple[str, ...]
@@ -147,6 +154,6 @@ class Doubts:
         erases_data: bool = False,
     ) -> None:
         for name, value in settings:
-            text = "..." if isinstance(value.data, dict | list) else value.text
+            text = NESTED_VALUE if isinstance(value.data, dict | list) else value.text
             if found := unmodelled(table, name, text, value.place):
                 self.unknown(found.claims, value.place, found.reason, erases_data=erases_data)

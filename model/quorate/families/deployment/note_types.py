@@ -53,7 +53,11 @@ NOTES = {
     ),
     "ansible-roles": NoteType(
         "The settings come from an inventory and from the defaults of its Ansible project.",
-        Conditional(EVERY_PROPERTY, "the project's unmodified roles deploy this inventory"),
+        Conditional(
+            EVERY_PROPERTY,
+            "the project's unmodified roles deploy this inventory",
+            is_about_unread=True,
+        ),
         USE_EXPORT,
     ),
     "ansible-vault": NoteType(

@@ -119,6 +119,14 @@ def is_document(path: Path) -> bool:
     return bool(_DOCUMENT.fullmatch(path.name.lower()))
 
 
+def configures_other_program(path: Path) -> bool:
+    """Whether the file has the settings of a proxy or a monitoring tool."""
+    name = path.name.lower()
+    if TOOLS.fullmatch(name.partition(".")[0]):
+        return path.suffix in {".cfg", ".conf", ".ini", ".yml", ".yaml", ".json"}
+    return bool(_PROXY_FILE.fullmatch(name) and _PROXY_TEXT.search(text_of(path)))
+
+
 def is_named_as_status(path: Path) -> bool:
     """Whether the file's name says that it has the output of a health command."""
     is_named = _STATUS_NAME.fullmatch(path.name.lower()) and not is_document(path)
@@ -148,7 +156,7 @@ def is_unrelated(path: Path) -> bool:
         return True
     if _SCRIPT.fullmatch(name) or text.startswith("#!"):
         return not CHANGES_SETTINGS.search(text)
-    if _PROXY_FILE.fullmatch(name) and _PROXY_TEXT.search(text):
+    if configures_other_program(path):
         return True
     return _is_plain_network(text) or (name.endswith(".log") and bool(_TIMESTAMP.match(text)))
 

@@ -5,7 +5,10 @@ such as those about one resource.
 """
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import KW_ONLY, dataclass, field
 from fnmatch import fnmatchcase
 from functools import cached_property
@@ -131,6 +134,43 @@ class Default:
         return not version or (version >= self.since and not is_over)
 
 
+@dataclass(frozen=True)
+class Lookup:
+    """A setting or command that a reader has met.
+
+    The reader assumes without a note that a `skipped` command leaves the cluster alone.
+    """
+
+    name: str
+    value: str = field(repr=False)
+    outcome: Literal["harmless", "judged", "skipped"]
+    place: Place = field(default=Place(""), compare=False)
+
+    @property
+    def key(self) -> str:
+        """The name without its sections."""
+        return self.name.rpartition(".")[2]
+
+    def record(self) -> None:
+        if (lookups := _LOOKUPS.get()) is not None:
+            lookups[self] += 1
+
+
+NESTED_VALUE = "..."
+"""What a reader looks up in place of a list or a mapping."""
+_LOOKUPS = ContextVar[Counter[Lookup] | None]("lookups", default=None)
+
+
+@contextmanager
+def recording_lookups() -> Iterator[Counter[Lookup]]:
+    lookups = Counter[Lookup]()
+    token = _LOOKUPS.set(lookups)
+    try:
+        yield lookups
+    finally:
+        _LOOKUPS.reset(token)
+
+
 def dotted(version: Version) -> str:
     return ".".join(map(str, version))
 
@@ -181,6 +221,8 @@ class SettingsTable(Generic[S]):
     def touched(self, name: str, value: str) -> S | None:
         """The claims that this setting makes UNKNOWN, if any."""
         entry = self.entry(name)
+        is_harmless = entry and isinstance(entry.effect, Harmless)
+        Lookup(name, value, "harmless" if is_harmless else "judged").record()
         if entry is None:
             return self.unknown
         if isinstance(entry.effect, Touches) and value.lower() not in entry.effect.harmless:

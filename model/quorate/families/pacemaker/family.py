@@ -35,6 +35,7 @@ from quorate.families.pacemaker.interruptions import tolerance
 from quorate.families.pacemaker.listing import listing
 from quorate.families.pacemaker.note_types import NOTES
 from quorate.families.pacemaker.notes import notes_on, with_dependents
+from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.platforms import platform_of
 from quorate.families.pacemaker.property_types import PROPERTIES
@@ -129,6 +130,9 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
                 if config.stonith_enabled and (ways or fencing.by_watchdog(node))
             }
         )
+
+    def start_order(self, config: Config) -> dict[str, list[str]]:
+        return ordering_of(config).start_order()
 
     def not_checked(self, config: Config) -> Iterable[str]:
         yield from super().not_checked(config)

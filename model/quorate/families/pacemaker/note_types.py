@@ -254,7 +254,9 @@ NOTES = {
     ),
     "several-files": NoteType(
         "The folder has several files that describe the cluster, and only one was read.",
-        Conditional(EVERY_PROPERTY, "the CIB that was read is the current one"),
+        Conditional(
+            EVERY_PROPERTY, "the CIB that was read is the current one", is_about_unread=True
+        ),
         "Name the current file on the command line.",
     ),
     "second-status": NoteType(

@@ -114,6 +114,18 @@ class Ordering:
         """The operations that are in an ordering cycle or wait for one."""
         return dict.fromkeys(o for o in self.waits if o not in self.depths)
 
+    def start_order(self) -> dict[str, list[str]]:
+        """Return each start and promotion, with the operations that must come before it."""
+        operations = (
+            Operation(name, action)
+            for name, action in product(self.config.primitive, RISING)
+            if action == "start" or self.config.resource[name].is_promotable
+        )
+        return {
+            str(operation): [str(w.first) for w in self.waits.get(operation, ()) if w.is_mandatory]
+            for operation in operations
+        }
+
     def is_in_loop(self, operation: Operation) -> bool:
         return operation in closure(self.before(operation), self.before)
 

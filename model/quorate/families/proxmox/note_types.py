@@ -91,7 +91,11 @@ NOTES = {
     ),
     "file-replaces-output": NoteType(
         "A file in the folder was read instead of pasted output that shows the same file.",
-        Conditional(_GUESTS, "the files in the folder are more recent than the pasted output"),
+        Conditional(
+            _GUESTS,
+            "the files in the folder are more recent than the pasted output",
+            is_about_unread=True,
+        ),
     ),
     "pending-changes": NoteType(
         "A guest is checked with its pending changes, because a recovery applies them.",

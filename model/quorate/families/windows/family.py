@@ -260,6 +260,11 @@ class Windows(Family[Imported]):
 
         return safeguards(config.cluster)
 
+    def start_order(self, config: Imported) -> dict[str, list[str]]:
+        from quorate.families.windows.safeguards import start_order
+
+        return start_order(config.cluster)
+
     def variants(self, config: Imported) -> Iterator[Variant]:
         cluster = config.cluster
         remark = f"Role properties were checked for {cluster.version.title} only."

@@ -52,6 +52,7 @@ _WITNESS_OWNERS = Conditional(_UPTIME, "every node is a possible owner of the wi
 _OMITTED_ROLES = Conditional(
     ("recovers", *_PLACEMENT, *_ORDER, *_RUNS_ONCE),
     "the roles that were left out are configured correctly",
+    is_about_unread=True,
 )
 
 _STATE_VERSION = "State the Windows version in the cluster file or the settings file."
@@ -459,7 +460,11 @@ NOTES = {
     # Parts of an export that are missing or were not read.
     "output-not-read": NoteType(
         "A file or a part of the export was not read, and may contain settings.",
-        Conditional(EVERY_PROPERTY, "the unread parts of the export contain no cluster settings"),
+        Conditional(
+            EVERY_PROPERTY,
+            "the unread parts of the export contain no cluster settings",
+            is_about_unread=True,
+        ),
         USE_EXPORT,
     ),
     "unrelated-output": NoteType(
@@ -468,7 +473,9 @@ NOTES = {
     ),
     "unknown-lines": NoteType(
         "Some lines were skipped, because they are not the output of a supported cmdlet.",
-        Conditional(EVERY_PROPERTY, "the skipped lines contain no cluster settings"),
+        Conditional(
+            EVERY_PROPERTY, "the skipped lines contain no cluster settings", is_about_unread=True
+        ),
         USE_EXPORT,
     ),
     "one-node-listed": NoteType(
@@ -696,13 +703,19 @@ NOTES = {
     "script-address": NoteType(
         "A build script sets the address or network of an IP address resource.",
         Conditional(
-            _FAILOVER, "the role's nodes are on the network of the IP address that the script sets"
+            _FAILOVER,
+            "the role's nodes are on the network of the IP address that the script sets",
+            is_about_unread=True,
         ),
         USE_EXPORT,
     ),
     "script-nodes": NoteType(
         "A build script computes its list of nodes, so the settings file supplies the list.",
-        Conditional(EVERY_PROPERTY, "the settings file lists exactly the nodes of New-Cluster"),
+        Conditional(
+            EVERY_PROPERTY,
+            "the settings file lists exactly the nodes of New-Cluster",
+            is_about_unread=True,
+        ),
     ),
     "script-roles": NoteType(
         "A build script configures roles, but none of them can be read.",

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from itertools import product
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
-from quorate.families.windows.config import Cluster, QuorumRules
+from quorate.families.windows.config import Cluster, QuorumRules, ResourceKind
 from quorate.families.windows.config.best_design import rightful_voters
 from quorate.families.windows.config.copies import Damage, loss_of, shared_stores, stores_of
 from quorate.families.windows.config.recovery_sites import each_site
@@ -30,6 +30,23 @@ def safeguards(cluster: Cluster) -> dict[str, bool]:
         _required_secondaries,
     )
     return dict(safeguard for kind in kinds for safeguard in kind(cluster))
+
+
+def start_order(cluster: Cluster) -> dict[str, list[str]]:
+    """Return the start of each role and resource, with the starts that it certainly waits for."""
+    order: dict[str, list[str]] = {}
+    for group in cluster.groups:
+        complete = (c for c in cluster.start_conditions(group.name) if c.count == len(c.groups))
+        order[f"the role {group.name}"] = [
+            f"the role {name}" for c in complete for name in c.groups
+        ]
+        # A name rightly waits for any one of its addresses, however many it has.
+        addresses = {r.name for r in group.resources if r.kind is ResourceKind.ADDRESS}
+        for resource in group.resources:
+            clauses = (c for c in resource.depends_on.clauses if len(c) == 1 or {*c} <= addresses)
+            providers = order.setdefault(f"the resource {resource.name}", [])
+            providers += (f"the resource {name}" for clause in clauses for name in clause)
+    return order
 
 
 def _dynamic_quorum(cluster: Cluster) -> Safeguards:

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.errors import Place
-from quorate.report.findings import Report
+from quorate.report.findings import NOTHING_CHECKED, Report
 from quorate.report.formats.cases import alerts, in_workspace
 from quorate.report.text.summary import details, overview
 from quorate.text import escaped, inert
@@ -21,6 +21,9 @@ def annotations(reports: Sequence[Report], *, only_failures: bool = False) -> It
 
     With `only_failures`, a report that lets the command pass gets none.
     """
+    if all(report.checks_nothing for report in reports):
+        message = "No cluster is checked, so this result says nothing; list one in quorate.toml."
+        yield _command("warning", None, f"quorate: {NOTHING_CHECKED}", message)
     for report in (one for one in reports if one.required_exit_code or not only_failures):
         for finding, level in alerts(report.by_cause):
             title = f"{report.name}: {finding.mark.value}{finding.tag}"

@@ -71,6 +71,10 @@ def _suite(name: str, report: Report, results: Sequence[Result]) -> ET.Element:
             attributes = {"message": worst.text, "type": change.label} if tag else {}
             text = "\n\n".join(details(report, finding) for finding in change.findings)
             ET.SubElement(case, tag or "system-out", attributes).text = text
+    of_clusters = [finding for change in report.changes for finding in change.findings]
+    for gap in (f for f in report.marked(Mark.UNKNOWN) if f.regression and f not in of_clusters):
+        case = add_case(str(gap.place), gap.place, 0.0)
+        ET.SubElement(case, "error", message=gap.text, type="unlisted").text = details(report, gap)
     is_unusable = report.exit_code == NOT_USABLE and not report.changes
     errors = report.findings if is_unusable else report.defects
     titles = numbered(error.note.id if error.note else str(error.place) for error in errors)

@@ -10,6 +10,7 @@ from pathlib import Path
 from quorate.checker.results import Mark, Result
 from quorate.errors import Place, worst_exit_code
 from quorate.report.findings import (
+    NOTHING_CHECKED,
     Finding,
     Report,
     conditions_sentence,
@@ -23,7 +24,7 @@ from quorate.text import escaped, number_of, shell_word
 
 _MOST_FINDINGS, _MOST_COUNTEREXAMPLES, _MOST_STEPS = 10, 3, 12
 """The limits without -v. The first applies to each kind of finding."""
-_NOTHING_CHECKED = "PASS: there was no cluster to check"
+_NOTHING_CHECKED = f"{NOTHING_CHECKED.upper()}: there was no cluster to check"
 _COLOURS = {
     "fail": "1;31",
     "worse": "1;31",
@@ -178,6 +179,9 @@ def verdict(reports: Sequence[Report]) -> str:
         parts.append(more if required else f"BASELINE: {_verdict_of(baselines).partition(' ')[2]}")
     if count := sum(len(report.not_checked) for report in reports):
         parts = [*(parts or [_NOTHING_CHECKED]), f"{number_of(count, 'path')} not checked"]
+    code = worst_exit_code(report.required_exit_code for report in reports)
+    if code and not any(report.exit_code for report in required):
+        parts[0] = f"UNKNOWN: quorate.toml is incomplete; {parts[0].partition(': ')[2]}"
     return "; ".join(parts) or _NOTHING_CHECKED
 
 

@@ -77,6 +77,8 @@ NOTES = {
     ),
     "stop-hook": NoteType(
         "A preStop hook runs when a pod is deleted or evicted, but not when it crashes.",
-        Conditional(EVERY_PROPERTY, "the preStop hook keeps the member and its data"),
+        Conditional(
+            EVERY_PROPERTY, "the preStop hook keeps the member and its data", is_about_unread=True
+        ),
     ),
 }

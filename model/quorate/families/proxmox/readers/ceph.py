@@ -222,7 +222,7 @@ def read_ceph(files: Mapping[str, File], machines: Machines, report: Report) -> 
         for key, (value, place) in values.items():
             if settings.CEPH.entry(key) is None:
                 result.caveat = why_unknown(settings.CEPH, key), place
-            elif settings.CEPH.touched(key, value):
+            elif settings.CEPH.touched(key, str(value)):
                 result.doubt = NotModelled(why_unknown(settings.CEPH, key), place)
             elif "crush_location" in key and not result.osds:
                 reason = f"{key} may move OSDs to another root; add the output of ceph osd tree"

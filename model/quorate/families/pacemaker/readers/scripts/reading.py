@@ -9,6 +9,7 @@ from itertools import pairwise
 from posixpath import basename, normpath
 
 from quorate.errors import InputError, Place
+from quorate.families.kit.settings import Lookup
 from quorate.families.pacemaker.readers.crm import KEYWORDS
 from quorate.families.pacemaker.readers.scripts import crm, guide, pcs, scope, system
 from quorate.families.pacemaker.readers.scripts.build import Build, Subject
@@ -28,6 +29,12 @@ _HARMLESS = re.compile(
     r"echo|printf|cat|less|more|e?grep|head|tail|diff|ls|man|which|type|test|\[+|:|-v|chmod|chown"
     r"|yum|dnf|zypper|apt(?:-get)?|rpm|dpkg|crm_(?:mon|verify|report|simulate)"
 )
+_PREPARES_HOST = re.compile(
+    r"set|export|cd|pwd|true|exit|sleep|date|logger|hostname|mkdir|touch|cp|scp|mv|rm|ln|tee|sed"
+    r"|systemctl|service|firewall-cmd|(?:ch)?passwd|(?:user|group)(?:add|mod)|restorecon|chcon"
+    r"|setsebool|semanage|mkfs(?:\.\w+)?|u?mount|(?:pv|vg|lv)(?:create|change|s)|ping|curl|wget"
+)
+"""Such a command matters only if it names a service or a file of the cluster."""
 _RUNS_OTHER_CODE = re.compile(
     rf"source|\.|eval|alias|.*\.sh|.*{UNKNOWN}.*|\W?(?:\.{{3}}|\u2026)\W?"
 )
@@ -254,6 +261,8 @@ class _Reader:
             text,
         ):
             build.unread.append(("quorum", place, str(Unread())))
+        elif not (_HARMLESS.fullmatch(program) or _PREPARES_HOST.fullmatch(program)):
+            Lookup(program, text, "skipped", place).record()
 
 
 def _shown(word: str) -> str:

@@ -283,5 +283,6 @@ def _add_notes(start: Place, draft: Draft) -> None:
     for doubt in draft.unmodelled:
         if doubt.touches is Touches.GROUPS and not (draft.groups or doubt.claims):
             text = f"no role is checked, because {doubt.setting} cannot be read: {doubt.why}"
+            text += "; check an export instead (quorate export-script)"
             draft.note(NoteKind.WARNING, doubt.place, text, id="script-roles")
             break

@@ -1,0 +1,205 @@
+"""Decides whether quorate understood everything that changed in a cluster's files.
+
+Equal results mean nothing if the change lies in a part that no reader understood. Such a change is
+unknown, unless the readers' tables show that it is harmless.
+"""
+
+import os
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from itertools import chain, islice
+from pathlib import Path
+from typing import Any
+
+from quorate.analysis.footprint import cluster_contents
+from quorate.analysis.found import settings_text
+from quorate.analysis.hunks import MOST_READINGS, hunks, without
+from quorate.analysis.loading import load_together
+from quorate.analysis.revision import Revision
+from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.family import Loaded
+from quorate.checker.files import recording_reads
+from quorate.checker.note_types import COMMON_NOTES
+from quorate.checker.notes import Note
+from quorate.checker.results import Mark
+from quorate.checker.selection import Selection
+from quorate.errors import InputError, Place
+from quorate.families.kit.settings import NESTED_VALUE, Lookup, recording_lookups
+from quorate.report.comparison import Regression
+
+_PASSWORD = re.compile(
+    r"""(?ix)
+    ( auth-pass\ \S+\  | -cli\ (?:\S+\ ){0,6}?-a\  | ://[\w.-]*:(?=[^\s/]+@)
+    | (?:passw(?:or)?d|(?:require|[_-])pass|(?:master|primary|cli_)auth)
+      (?:"\ value=|\n\ +value:\ |["']?(?:\ *[:=]\ *|\ +)) )
+    ["']?(?!(?:yes|no|true|false|null|\d)\b)(\w[\w!%*+./=?^~#@-]*+)["']?(?![(:])
+    """
+)
+"""Matches what introduces a password, and then the password. A switch or a variable is none."""
+_WITHOUT_EFFECT = re.compile(
+    r"(?m)^ *(?:-|pcs property set|crm configure property|(?:Write-Host|Write-Verbose|Start-Sleep)"
+    r" [^(){};|>`\n]*)? *(?:\n|\Z)"
+)
+"""Matches a message of a build script, or a line that has lost its only setting."""
+
+
+def with_unread_changes(
+    found: Sequence[Regression], before: Revision, after: Revision
+) -> list[Regression]:
+    """Return the regressions that were `found`, with an UNKNOWN one exactly if there is doubt."""
+    old, new = before.loaded, after.loaded
+    certain = [one for one in found if one.mark is not Mark.UNKNOWN]
+    if is_unchanged(old, new):
+        return certain
+    if new.family is CLAIM_FILES or any(one.mark is Mark.FAIL for one in found):
+        return [*found]
+    doubts = [one for one in found if one.mark is Mark.UNKNOWN] or [*_undecided(after)][:1]
+    old_inventory, new_inventory = _Inventory.of(old), _Inventory.of(new)
+    if not old_inventory.differs_only_harmlessly(new_inventory):
+        skipped = _skipped_commands(new_inventory.lookups - old_inventory.lookups)
+        unread = chain(skipped, _unread_lines(old, new, new_inventory))
+        return [*certain, *(doubts or islice(unread, 1))]
+    if doubts:
+        text = "Only passwords or harmless settings have changed, but the cluster is still UNKNOWN."
+        certain.append(Regression(Mark.WARNING, "", "still unknown", text, Place(new.source)))
+    return certain
+
+
+def is_unchanged(old: Loaded[Any], new: Loaded[Any]) -> bool:
+    """Whether the files are the same for the cluster, and so is what they include."""
+    return reading(old) == reading(new) and cluster_contents(old) == cluster_contents(new)
+
+
+def reading(loaded: Loaded[Any]) -> object:
+    """Return all that the reader made of the files, without line numbers."""
+    notes = [(note.id, note.about, bool(note.accepted)) for note in loaded.notes_as_accepted()]
+    claims = [(c.title, c.expectation, c.given) for c in Selection.of(loaded).claims()]
+    family, config = loaded.family, loaded.config
+    settings = re.sub(r"\bline \d+", "", settings_text(loaded))
+    return settings, notes, claims, family.safeguards(config), family.objectives(config)
+
+
+def modelled(loaded: Loaded[Any]) -> list[str]:
+    """Return the settings that the model reads. The comments name those that it does not."""
+    return [line for line in settings_text(loaded).split("\n") if not line.startswith("#")]
+
+
+def _undecided(revision: Revision) -> Iterator[Regression]:
+    for result in revision.parts:
+        if result.mark is Mark.UNKNOWN and result.is_undecided:
+            text = f"The effect of the change is unknown: {result.reason or result.verdict_text}."
+            yield _unknown(text, result.place or Place(revision.loaded.source))
+
+
+def _unread_notes(loaded: Loaded[Any]) -> list[Note]:
+    types = {**COMMON_NOTES, **loaded.family.note_types}
+    return [note for note in loaded.notes if note.id in types and types[note.id].reports_unread]
+
+
+def _skipped_commands(added: Iterable[Lookup]) -> Iterator[Regression]:
+    for place in (lookup.place for lookup in added if lookup.outcome == "skipped"):
+        text = (
+            f"quorate does not know the command at {place.relative()}. If it leaves the cluster "
+            "alone, move it to another script; otherwise check an export of the cluster."
+        )
+        yield replace(_unknown(text, place), kind="command")
+
+
+def _unread_lines(
+    old: Loaded[Any], new: Loaded[Any], inventory: "_Inventory"
+) -> Iterator[Regression]:
+    """Yield the changed lines that are neither harmless nor make a difference to the model.
+
+    A cluster can be decided although parts of it are unread, as when the user accepts that note.
+    """
+    if not (notes := _unread_notes(new)):
+        return
+    noted_lines = {(at.source, at.line) for n in notes for at in (n.place, *n.other_places)}
+    for count, hunk in enumerate(hunks(old, new)):
+        if count == MOST_READINGS:
+            text = f"The change has more than {MOST_READINGS} edits, and {notes[0].text}."
+            yield _unknown(text, Place(new.source))
+        with without(hunk, new) as undone:
+            if undone is None or _Inventory.of(undone).differs_only_harmlessly(inventory):
+                continue
+            is_noted = not hunk.is_deletion and (hunk.place.source, hunk.place.line) in noted_lines
+            is_read = modelled(undone) != modelled(new) and not is_noted
+        if not is_read and hunk.place.source != new.supplement:
+            text = f"The change at {hunk.place.relative()} may not have been read: {notes[0].text}."
+            yield _unknown(text, hunk.place)
+
+
+def _unknown(text: str, place: Place) -> Regression:
+    return Regression(Mark.UNKNOWN, "", "unread change", text, place)
+
+
+@dataclass(frozen=True)
+class _Inventory:
+    """The `contents` of a cluster's files, and the settings that its reader has looked up."""
+
+    reading: object
+    contents: Mapping[Path | str, object]
+    lookups: Counter[Lookup]
+
+    @classmethod
+    def of(cls, loaded: Loaded[Any]) -> "_Inventory":
+        with recording_lookups() as lookups, recording_reads() as paths:
+            try:
+                load_together([loaded.source, *loaded.others], loaded.supplement)
+            except InputError:
+                lookups.clear()  # Only a search can read this cluster, so nothing is harmless.
+        files = loaded.files_read or frozenset(Path(os.path.normpath(path)) for path in paths)
+        return cls(reading(loaded), cluster_contents(replace(loaded, files_read=files)), lookups)
+
+    def differs_only_harmlessly(self, other: "_Inventory") -> bool:
+        if self.reading != other.reading:
+            return False
+        nested = [one for one in self.lookups if one.value == NESTED_VALUE]
+        changed = [*(self.lookups - other.lookups), *(other.lookups - self.lookups), *nested]
+        # A key may be harmless in one section, and matter in another.
+        other_keys = {one.key for one in changed if one.outcome != "harmless"}
+        harmless = [one for one in changed if one.key not in other_keys]
+        return self._rest(harmless) == other._rest(harmless)
+
+    def _rest(self, harmless: Sequence[Lookup]) -> Mapping[Path | str, object]:
+        """Return the contents without the `harmless` settings, and with a number for each password.
+
+        The numbers stay the same only if a password is replaced everywhere alike.
+        """
+        numbers: dict[str, int] = {}
+
+        def numbered(match: re.Match[str]) -> str:
+            return f"{match[1]}<{numbers.setdefault(match[2], len(numbers))}>"
+
+        rest = dict(self.contents)
+        for key in sorted(rest, key=str):
+            if isinstance(text := rest[key], str):
+                text = re.sub(r" *\\\n\s*|(?<=\S)  +", " ", text)
+                for setting in harmless:
+                    text = _without_setting(text, setting)
+                rest[key] = _PASSWORD.sub(numbered, _WITHOUT_EFFECT.sub("", text)).rstrip()
+        return rest
+
+
+def _without_setting(text: str, setting: Lookup) -> str:
+    """Remove a setting in any of the syntaxes that the readers know."""
+    key = re.sub(r"\\-|_", "[-_]", re.escape(setting.key))
+    if re.search(rf"(?:\$\{{?|\{{[{{%][^}}\n]*\b){key}\b", text):
+        return text  # Another setting uses this value.
+    if setting.value == NESTED_VALUE:
+        # An anchor would let another setting use a part of the value.
+        return re.sub(rf"(?m)^( *){key}:[^&\n]*(?:\n\1[ -][^&\n]*)*$", "", text)
+    value = rf"""["']?{re.escape(setting.value)}["']?"""
+    name = rf"(?:(?:ETCD|PATRONI)_(?:\w+_)?)?{key}"
+    forms = (
+        rf'<nvpair (?:id="[^"]*" )?name="{key}" value={value}(?: id="[^"]*")? ?/>',
+        rf"^ *(?:- name: {name}\n *value|(?:export )?{name}) *[:=] *{value}(?: +#.*)?$",
+        rf"^\t+{key}:? {value}$|^(?:sentinel )?{key} {value}[\w .-]*$",
+        rf"""(?:\s+|(?<=["']))(?:--{key}[= ]|{name}=){value}(?=[\s,>\]]|$)""",
+    )
+    text = re.sub(f"(?im){'|'.join(forms)}", "", text)
+    for section in map(re.escape, reversed(setting.name.split(".")[:-1])):
+        text = re.sub(rf"(?m)^( *){section}(?: *\{{\s*\}}|:$(?!\n+\1[ -]))", "", text)
+    return text
