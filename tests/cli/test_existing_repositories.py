@@ -378,7 +378,7 @@ def test_a_kustomization_that_changes_a_cluster_is_listed_as_not_checked(name):
     ) + "replicas: [{name: kv, count: 1}]\n"
     report = compared(base, {f"k8s/{name}": text})
     assert [gap.place.source for gap in report.gaps] == [f"head/k8s/{name}"]
-    assert (len(warnings_of(report)), read_inputs(["base"]).gaps) == (1, [])
+    assert (report.exit_code, read_inputs(["base"]).gaps) == (3, [])
 
 
 @pytest.mark.slow

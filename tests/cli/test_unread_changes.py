@@ -54,13 +54,23 @@ def compared(base, changes):
     return api.compare(written(Path("base"), base), written(Path("head"), base | changes))
 
 
+NO_SETTING = "|".join(
+    (
+        r"root@|\+ Cluster|ID  CLASS",  # prompts and headings
+        r'[ -]\d .* (?:root|ssd) |\[(?:global|mon)| +"type": 1',  # Ceph's names and labels
+        r"apiVersion| {6}spec| +(?:accessModes|resources|requests)",  # API versions and capacity
+        r" +publishNotReady",  # It is read only for pods that need a quorum to be ready.
+    )
+)
+
+
 def lines_of_examples():
-    """Yield the example, file and index of each distinct line that is no comment or prompt."""
+    """Yield the example, file and index of each distinct line that begins with a setting."""
     seen = set()
     for name in cluster_examples():
         for path, text in example(name).items():
             for index, line in enumerate(text.split("\n")):
-                if line not in seen and re.match(r"(?!root@|\+ Cluster)[^#]*[A-Za-z]", line):
+                if line not in seen and re.match(rf"(?!{NO_SETTING})[^#]*[A-Za-z]", line):
                     seen.add(line)
                     yield name, str(path), index
 
@@ -105,12 +115,15 @@ def etcd_with(flags="", keys=""):
 
 def patroni_with(more):
     files = example("patroni-synchronous").items()
-    return {p: f"{text}citus:\n  group: 1\n{more}" if "patroni.yml" in str(p) else text for p, text in files}
+    return {
+        p: f"{text}citus:\n  group: 1\n{more}" if "patroni.yml" in str(p) else text
+        for p, text in files
+    }
 
 
 UNKNOWN_SCRIPT = SETUP + ADDRESS + "./tune.sh\n"
 UNKNOWN_COROSYNC = corosync_conf("lab").replace("quorum {", "quorum {\n  zork: 1")
-POWERSHELL = "New-Cluster -Name A -Node a,b,c\nNew-SqlAvailabilityGroup -Name G\n"
+POWERSHELL = "New-Cluster -Name A -Node a,b,c -NoStorage\nNew-SqlAvailabilityGroup -Name G\n"
 PROXY = "  proxy:\n    image: haproxy:<2|3>\n    labels: [etcd]\n"
 
 # Each <OLD|NEW> is one edit.

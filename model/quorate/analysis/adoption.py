@@ -37,6 +37,9 @@ from quorate.report.text.results import some
 
 _HEADING = """\
 # What quorate checks in this repository. Paths begin at this folder.
+
+# A new cluster stops the gate until it is under [[clusters]] or [[unchecked]].
+allow_unlisted = false
 """
 _WHY_BASELINE = {
     Mark.FAIL: "It fails today, so only a change for the worse is stopped.",
@@ -140,17 +143,13 @@ def _readings(found: Found, root: Path) -> Iterator[Sequence[Path]]:
             yield [path, *companions_of(path)]
         for part in (part for part in found.parts if part.loaded and part.path != root):
             yield from _readings(part, root)
-        if _has_unread_files(found) and (own := _own_files(found, files)):
+        if found.has_unread_files and (own := _own_files(found, files)):
             folders = {path.parent for path in own} - {root}
             beside = {path for folder in folders for path in files_below(folder)} - {*own}
             # Unread settings in a host's folder are no strays, so their doubt stays in the verdict.
             if all(map(is_unrelated, beside)):
                 yield own
     yield [*map(Path, (loaded.source, *loaded.others))]
-
-
-def _has_unread_files(found: Found) -> bool:
-    return bool(found.loaded and any(note.id == "not-read" for note in found.loaded.notes))
 
 
 def _own_files(found: Found, paths: Iterable[Path]) -> list[Path]:
@@ -160,7 +159,7 @@ def _own_files(found: Found, paths: Iterable[Path]) -> list[Path]:
 
 def _strays(found: Found, one: Found, scan: Scan) -> Iterator[Path]:
     """Yield the files outside an entry that may have caused the search's doubt."""
-    if not _has_unread_files(found) or (found.whole or found).path != scan.root:
+    if not found.has_unread_files or (found.whole or found).path != scan.root:
         return
     used = {path.name for path in one.files_read}
     # A container sees only its mounts, but any file may have been copied to a host.

@@ -145,7 +145,7 @@ class Scan:
             return False
         if sizes[folder] - sizes[subfolder] > MOST_FILES:
             return True
-        return _has_unread_files(whole) and not any(map(_has_unread_files, below))
+        return whole.has_unread_files and not any(one.has_unread_files for one in below)
 
 
 def _with_companions(found: Found) -> Found:
@@ -170,10 +170,6 @@ def _as_projects(whole: Found, at_top: list[Found], below: list[Found]) -> list[
     read = {path for one in projects for path in one.files_read}
     others = (one for one in (*at_top, *below) if one not in folders)
     return [*projects, *(one for one in others if read.isdisjoint((one.path, *one.files.inside)))]
-
-
-def _has_unread_files(found: Found) -> bool:
-    return bool(found.loaded and any(note.id == "not-read" for note in found.loaded.notes))
 
 
 def _with_statuses_below(

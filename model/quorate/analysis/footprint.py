@@ -14,6 +14,7 @@ import yaml
 
 from quorate.analysis.damaged_files import entries_of
 from quorate.analysis.found import Found, nodes_of
+from quorate.analysis.loading import PROJECT_FILE
 from quorate.checker.candidates import has_cluster_word, is_candidate
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
@@ -113,7 +114,8 @@ def _relevant_files(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
     def matters(key: Path | str, file: Path) -> bool:
         if isinstance(key, str):
             return True
-        if configures_other_program(file) and not _kind_of(file):
+        is_ours = file.name == PROJECT_FILE or file.match(".quorate-*.schema.json")
+        if is_ours or (configures_other_program(file) and not _kind_of(file)):
             return False
         if file in used:
             return True
@@ -194,7 +196,12 @@ def _cluster_part(files: Sequence[Path], nodes: Collection[str]) -> str:
     """
     with suppress(InputError, yaml.YAMLError, RecursionError):
         parts = [
-            _Part(name, yaml.serialize(node, width=inf), " ".join(_scalars(node, _CLIENT_KEYS)), file.parent)
+            _Part(
+                name,
+                yaml.serialize(node, width=inf),
+                " ".join(_scalars(node, _CLIENT_KEYS)),
+                file.parent,
+            )
             for file in files
             for document in yaml.compose_all(_text(file), yaml.SafeLoader)
             for name, node in _parts(document, _kind_of(file))

@@ -88,6 +88,10 @@ class Found:
         return paths | (self.loaded.files_read if self.loaded else set())
 
     @property
+    def has_unread_files(self) -> bool:
+        return bool(self.loaded and any(note.id == "not-read" for note in self.loaded.notes))
+
+    @property
     def nodes(self) -> set[str]:
         return nodes_of(self.loaded) if self.loaded else set()
 

@@ -13,7 +13,14 @@ from quorate.analysis.footprint import contents, relevant_paths
 from quorate.analysis.found import Found, nodes_of
 from quorate.analysis.loading import load_with_settings
 from quorate.analysis.project import Project
-from quorate.analysis.survey import MissingFileError, Survey, anchor_of, listed, unlisted
+from quorate.analysis.survey import (
+    MissingFileError,
+    Survey,
+    anchor_of,
+    is_declared_unchecked,
+    listed,
+    unlisted,
+)
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.results import Mark
@@ -35,7 +42,7 @@ def as_adopted(folder: Path, head: Survey) -> Survey:
     clusters, scan = [listed(replace(e, is_baseline=False)) for e in entries], Scan(folder)
     clusters = [one for one in clusters if not isinstance(one.outcome, MissingFileError)]
     others = unlisted(scan, clusters)
-    clusters += (one for one in others if not project.leaves_unchecked(anchor_of(one, root)))
+    clusters += (one for one in others if not is_declared_unchecked(one, project))
     return Survey(folder, clusters, scan=scan)
 
 

@@ -93,15 +93,15 @@ class Survey:
         is_strict = not project.allows_unlisted
         if scan and not project.entries:
             found = cls.of_scan(scan)
-            paths = {one: anchor_of(one, root) for one in found.clusters}
-            clusters = [one for one in paths if not project.leaves_unchecked(paths[one])]
+            clusters = [one for one in found.clusters if not is_declared_unchecked(one, project)]
             gaps += (
                 replace(gap, is_unlisted=is_strict, stops_check=is_strict)
                 for gap in found.gaps
                 if not project.leaves_unchecked(gap.path)
             )
         for one in unlisted(scan, clusters) if scan and project.entries else ():
-            if not project.leaves_unchecked(path := anchor_of(one, project.root)):
+            if not is_declared_unchecked(one, project):
+                path = anchor_of(one, project.root)
                 reason = one.outcome.reason if isinstance(one.outcome, InputError) else _UNLISTED
                 # Without one of its own files, a cluster's proofs are about something else.
                 stops, targets = is_strict or reason == _ADD_IT, affected_by(one, clusters)
@@ -209,6 +209,11 @@ def anchor_of(found: Found, root: Path) -> Path:
     if isinstance(found.outcome, InputError) and found.path.is_dir():
         path = Path(found.outcome.place.source)
         is_chart = path != root and path in found.path.parents
-        if is_chart or (found.path == root and path.exists()):
+        if is_chart or (found.path == root != path and path.exists()):
             return path
-    return files[0] if len(files) == 1 else found.path
+    own = [path for path in files if _is_read(found, path)] or files or found.files.inside
+    return own[0] if len(files) == 1 or (own and found.path == root) else found.path
+
+
+def is_declared_unchecked(found: Found, project: Project) -> bool:
+    return any(map(project.leaves_unchecked, (found.path, anchor_of(found, project.root))))
