@@ -246,3 +246,10 @@ def test_each_folder_has_its_own_sarif_category():
         quorate("check", ".", "--sarif", "out.sarif", cwd=folder)
         [run] = json.loads((folder / "out.sarif").read_text())["runs"]
         assert run["automationDetails"]["id"] == category
+
+
+def test_the_root_is_never_declared_unchecked():
+    adopt({"README.md": "", "etcd.conf": "ETCD_NAME=x\n", "e.sh": "etcdctl member add x\n"})
+    project = tomllib.loads(Path("quorate.toml").read_text())
+    assert project["allow_unlisted"] is False
+    assert "." not in [entry["path"] for entry in project["unchecked"]]

@@ -4,7 +4,7 @@ import json
 import re
 import shutil
 import tomllib
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 import jsonschema
 import pytest
@@ -13,7 +13,7 @@ import quorate as api
 from benchmarks.databases import written
 from benchmarks.repositories import corosync_conf, etcd_compose
 from quorate.analysis.inputs import read_changed, read_inputs
-from quorate.analysis.project import Project
+from quorate.analysis.project import Omission, Project
 from tests.cli.running import quorate, refused
 from tests.cli.test_pytest_plugin import PLUGIN
 
@@ -29,7 +29,7 @@ ADDRESS = "pcs resource create vip ocf:heartbeat:IPaddr2 ip=192.0.2.10 op monito
 OPERATOR = "apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata:\n  name: wiki\n"
 TWO_CRASHES = "survives.crash = 2\n"
 SPEC = """\
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 import quorate as q
 
 Path("ran").touch()
@@ -377,3 +377,8 @@ def test_annotations_have_paths_from_the_top_of_the_checkout():
     environment = {"GITHUB_ACTIONS": "true", "GITHUB_WORKSPACE": str(Path.cwd().parent)}
     run = quorate("compare", "../base", ".", env=environment)
     assert run.stderr.startswith("::warning file=head/new/corosync.conf,")
+
+
+@pytest.mark.parametrize(("path", "matches"), [("a/b", True), ("a/x/y/b", True), ("a/xb", False)])
+def test_two_stars_stand_for_any_number_of_folders(path, matches):
+    assert Omission("a/**/b", "").matches(PurePosixPath(path)) is matches
