@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path, PurePath
 from typing import Self
 
-from quorate.text import shell_word
+from quorate.text import shell_word, without_credentials
 
 ALL_AS_EXPECTED, NOT_AS_EXPECTED, NOT_USABLE, UNDECIDED, SAYS_NOTHING = range(5)
 """The exit codes. NOT_USABLE is also for output that cannot be written, and for a bug."""
@@ -46,6 +46,11 @@ class Place:
     key: str = ""
     column: int | None = None
 
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "key", without_credentials(self.key))
+        if ":/" in self.source[2:].replace("\\", "/"):  # A URL was given in place of a path.
+            object.__setattr__(self, "source", without_credentials(self.source.replace("\\", "/")))
+
     @classmethod
     def of(cls, path: PurePath) -> "Place":
         """Return the location of a whole file, escaping undecodable bytes in its name."""
@@ -85,7 +90,7 @@ class InputError(QuorateError):
     def __init__(self, reason: str, where: Place | str = "") -> None:
         self.place = where if isinstance(where, Place) else Place(where)
         self.where = str(where)
-        self.reason = reason
+        self.reason = reason = without_credentials(reason)
         self.others: tuple[InputError, ...] = ()
         super().__init__(f"{self.where}: {reason}" if self.where else reason)
 

@@ -21,6 +21,29 @@ _NOT_ASCII_TEXT = re.compile(r"[^\n\t -~]")
 _LOG_COMMAND = re.compile(r"^[^\S\n]*::|##[A-Za-z]{0,16}\[", re.MULTILINE)
 """`::error::` and `##[error]` of GitHub Actions, `##vso[` of Azure Pipelines, and the like."""
 
+MASK = "***"
+_NAME = re.compile(r"(?:[^!-~]|[A-Za-z0-9_.,/\\()\[\]<>'$+-]|[:#](?![^\W\d]))*|\W*")
+_VALUE = r"""(?:"[^"\n]*"|'[^'\n]*'|\{[^}\n]*\}|\S*[^\s'",;.)\]])"""
+_CREDENTIALS = re.compile(
+    rf"""
+    (?:(?<=\w://)|(?<=\w\w:/)(?!/)) \S{{1,2000}} (?=@)  # a URL's login; a path keeps one slash
+    | (?<=\w:) (?<!systemd:) (?<!service:) [^\s/\\]{{1,2000}} (?=@(?!sha256:))  # user:password@
+    | (?<=[\w/]\?) [\w-]+={_VALUE}  # a URL's query
+    | (?P<key> (?:;\w+|pass(?:word|wd)?|pwd|secret|(?:account|access|api)[_-]?key)= ) {_VALUE}
+    """,
+    re.VERBOSE | re.IGNORECASE,
+)
+
+
+def without_credentials(text: str) -> str:
+    """Mask the credentials in the URLs and connection strings of a message."""
+    return _CREDENTIALS.sub(rf"\g<key>{MASK}", text) if "@" in text or "=" in text else text
+
+
+def name_or_mask(value: str) -> str:
+    """Return a rejected value if it could be a mistyped name, number or path, or else a mask."""
+    return value if _NAME.fullmatch(value) else MASK
+
 
 def inert(text: str) -> str:
     """Lines of text without anything that a terminal or the log of a build server would obey.
@@ -117,6 +140,7 @@ def _form(name: str, suffix: str, fits: Callable[[str], bool]) -> str:
 
 def quoted(form: str) -> str:
     """`form`, in quotation marks if its place in a sentence would be unclear without them."""
+    form = without_credentials(form)
     words = f" {form} "
     has_odd_spaces = form != form.strip() or "  " in form
     has_separator = any(mark in form for mark in ',;:"') or " and " in words or " to " in words

@@ -21,7 +21,7 @@ from quorate.checker.results import IMPORTER, Outcome, Result
 from quorate.checker.selection import Progress, Selection, SharedAnswers, solve
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED, Place
 from quorate.system import Trace, Unknown
-from quorate.text import escaped
+from quorate.text import escaped, without_credentials
 
 _Decide: TypeAlias = Callable[[Selection], Sequence[Result]]
 
@@ -599,7 +599,7 @@ def repair_of(
         ),
         changed_lines(before, after),
         unsettled=unsettled(comparison.after),
-        diff="".join(f"{line}\n" for line in diff),
+        diff="".join(f"{without_credentials(line)}\n" for line in diff),
         is_summarised=True,
         edits=tuple(edits),
     )

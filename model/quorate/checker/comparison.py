@@ -13,7 +13,7 @@ from quorate.checker.family import Variant
 from quorate.checker.query import Query
 from quorate.checker.results import Result
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED
-from quorate.text import escaped
+from quorate.text import escaped, without_credentials
 
 
 def is_comparable(before: Query, after: Query) -> bool:
@@ -42,7 +42,7 @@ def changed_lines(before: str, after: str) -> str:
     """The differing lines in the form of a patch, with one line of context."""
     marked = difflib.unified_diff(before.splitlines(), after.splitlines(), lineterm="", n=1)
     changed = (line for line in islice(marked, 2, None) if not line.startswith("@@"))
-    return "\n".join(map(escaped, changed))
+    return without_credentials("\n".join(map(escaped, changed)))
 
 
 @dataclass(frozen=True)

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass
 
 from quorate.errors import Place
+from quorate.text import without_credentials
 
 
 class NoteKind(enum.Enum):
@@ -62,6 +63,10 @@ class Note:
     subjects: tuple[str, ...] = ()
     other_places: tuple[Place, ...] = ()
     """The further lines that the same sentence applies to."""
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "text", without_credentials(self.text))
+        object.__setattr__(self, "condition", without_credentials(self.condition))
 
     @property
     def can_be_accepted(self) -> bool:

@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.family import Loaded
+from quorate.checker.family import Loaded, Quotable
 from quorate.checker.files import MOST_EXPORTED_BYTES, exported_text, read_bytes
 from quorate.checker.layout import Mappable
 from quorate.errors import InputError, Place
-from quorate.text import escaped
+from quorate.text import escaped, without_credentials
 
 WITHHELD = "(The line is not shown, because it has text that could be a secret.)"
 
@@ -58,10 +58,21 @@ class Vocabulary:
                 values.update(*map(_words, names))
         return cls(frozenset(settings), frozenset(keywords), frozenset(values))
 
+    @classmethod
+    def of_values(cls, quotable: Quotable, values: str) -> "Vocabulary":
+        """Return a family's quotable words, and the words in the `values` that its model reads."""
+        texts = quotable.settings, quotable.keywords, values
+        return cls(*(frozenset(_words(text)) for text in texts))
+
+    def covers(self, text: str) -> bool:
+        """Whether every word is known. Even a name in the model may be a URL with a login."""
+        words = _words(_XML_ID.sub("", text))
+        return all(map(self._knows, words)) and without_credentials(text) == text
+
     def allows(self, line: str) -> bool:
         words = _words(_XML_ID.sub("", line))
         is_setting = line.endswith(":") or any(map(self._names_setting, words))
-        if not (is_setting and all(map(self._knows, words))) or _TOKEN_PARAMETER.search(line):
+        if not (is_setting and self.covers(line)) or _TOKEN_PARAMETER.search(line):
             return False
         # In a command that spans several lines, a leading value belongs to the line before.
         return (

@@ -4,7 +4,8 @@ import re
 from collections.abc import Iterable, Sequence
 from difflib import get_close_matches
 
-from quorate.text import written
+from quorate.families.kit.origin import shortened
+from quorate.text import MASK
 
 _COMPARED = 60
 """Longer words are not compared; they are not typing errors."""
@@ -32,6 +33,19 @@ def bare(name: str) -> str:
     return "".join(letter for letter in name.casefold() if not (letter.isspace() or letter in "-_"))
 
 
+def rejected(value: str, known: Iterable[str] = ()) -> str:
+    """Quote a rejected value, or a mask if it may be a password in the wrong place.
+
+    A value is shown if it consists of plain words and short numbers, or resembles a `known` one.
+    """
+    is_plain = all(map(_PLAIN.fullmatch, re.split(r"[ .,/\\()]+", value)))
+    # A much longer value could be a known name followed by a password.
+    names = [bare(name) for name in known if len(value) <= len(name) + 4]
+    is_near = get_close_matches(bare(value[:_COMPARED]), names, n=1, cutoff=0.7)
+    return shortened(value if is_plain or is_near else MASK)
+
+
+_PLAIN = re.compile(r"\D?[^\dA-Z]*|[A-Z_-]*|\D{0,4}\d{1,2}|\d{1,4}")
 _LISTED = 8
 
 
@@ -74,7 +88,7 @@ def names_in(text: str, known: Sequence[str], what: str) -> list[list[str]]:
             rest = (text if len(text) == len(folded) else folded)[position:]
             wrong = re.split(r"[\s,]", rest)[0].strip("'\"") or rest
             remedy = one_of(wrong, "names", known)
-            raise StepError(f"{written(wrong)!r} is not a {what} of this cluster; {remedy}")
+            raise StepError(f"{rejected(wrong, known)} is not a {what} of this cluster; {remedy}")
         lists[-1].append(spellings[match[1]])
         if not match[2]:
             lists.append([])

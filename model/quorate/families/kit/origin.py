@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from quorate.errors import Place
+from quorate.text import name_or_mask
 
 KeyPath: TypeAlias = tuple[str | int, ...]
 """Names of keys, and the indices of array elements, from 0: ``("nodes", 2, "votes")``."""
@@ -26,7 +27,8 @@ _SHOWN = 60
 
 
 def shortened(text: str) -> str:
-    """`text` in quotation marks on one line, cut if it is too long."""
+    """`text` in quotation marks on one line, cut if it is too long, and masked if no name."""
+    text = name_or_mask(text)
     return repr(text if len(text) <= _SHOWN else text[:_SHOWN] + "...")
 
 

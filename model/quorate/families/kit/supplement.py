@@ -31,7 +31,7 @@ from quorate.families.kit.cluster import (
     Risk,
     Site,
 )
-from quorate.families.kit.names import StepError, nearest, one_of
+from quorate.families.kit.names import StepError, nearest, one_of, rejected
 from quorate.families.kit.origin import KeyPath, Origin, shortened
 from quorate.families.kit.quotable import SETTINGS_FILE
 from quorate.families.kit.spellings import SETTINGS_ALIASES, SITES_AS_TABLE, rename_aliases
@@ -133,7 +133,7 @@ class Table:
         for name in known:
             if name.casefold() == value.casefold():
                 return name
-        reason = f"{shortened(value)} is not one of the {what}; {one_of(value, what, known)}"
+        reason = f"{rejected(value, known)} is not one of the {what}; {one_of(value, what, known)}"
         raise InputError(reason, self.place(*keys))
 
 

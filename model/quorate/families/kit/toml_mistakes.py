@@ -9,6 +9,8 @@ from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 
+from quorate.text import name_or_mask
+
 ARRAYS_OF_TABLES = frozenset(
     {"accept", "group_sets", "groups", "groups.resources", "links", "nodes", "risks", "sites"}
     | {"notes", "storage", "survives.in_order", "survives.what_if", "unmodelled", "virtual_disks"}
@@ -112,7 +114,7 @@ def _open_quote(stop: Stop) -> Mistake | None:
     entry = _ENTRY.match(stop.line)
     if entry is None or '"""' in stop.line or "'''" in stop.line:
         return None
-    value = entry["value"].rstrip()
+    value = entry["value"].partition("#")[0].rstrip()
     quote = value[:1]
     if quote not in {'"', "'"} or value.count(quote) != 1:
         return Mistake("a string lacks its closing quote; add it")
@@ -250,7 +252,7 @@ _RECOGNISED: tuple[Callable[[Stop], Mistake | None], ...] = (
 
 def _written(what: str, line: str, before: str = "") -> Mistake:
     """The mistake with the right form. Shows only the key `before` it and its value."""
-    shown = line.strip()
+    shown = _bare(line).strip()
     key = _KEY_BEFORE.search(before)
     if key is not None:
         value = re.match(r"\"[^\"]*\"|'[^']*'|\w+", line[len(before) :])
@@ -258,7 +260,10 @@ def _written(what: str, line: str, before: str = "") -> Mistake:
     elif before:
         value = re.match(r"\"[^\"]*\"|'[^']*'|\w+", line[len(before) :])
         shown = value[0] if value is not None else shown
-    return Mistake(what, line, shown if len(shown) <= _SHOWN else "")
+    # A string with a misplaced quote may have swallowed the line's comment.
+    texts = (text[1:-1] for text in _QUOTED.findall(shown))
+    is_harmless = "#" not in shown and all(name_or_mask(text) == text for text in texts)
+    return Mistake(what, line, shown if is_harmless and len(shown) <= _SHOWN else "")
 
 
 def _bare(line: str) -> str:

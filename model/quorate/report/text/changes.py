@@ -100,6 +100,8 @@ def _repair_lines(repair: Repair) -> Iterator[str]:
     yield from (flowing(f"   {line}") for line in _effects(repair))
     lines = repair.diff.replace("\r\n", "\n").split("\n")[:-1] or repair.patch.splitlines()
     lines = lines if repair.shows_diff else []
+    if lines and not repair.diff:
+        yield "   Edit the file by hand (comments are not shown, so this is not a patch):"
     # Tabs stay, so that the diff still applies to a file that is indented with them.
     yield from ("   " + "\t".join(map(escaped, line.split("\t"))) for line in lines)
     commands = repair.commands

@@ -47,10 +47,10 @@ def patched(text, diff):
     """Applies a unified diff, whose context must match exactly."""
     lines, result, done = text.splitlines(keepends=True), [], 0
     diff = diff.replace("\n\\ No newline at end of file\n", "\0\n")
-    for marked in diff.splitlines(keepends=True)[2:]:
+    for marked in diff[diff.index("@@") :].splitlines(keepends=True):
         line = marked.replace("\0\n", "")
-        if hunk := re.match(r"@@ -(\d+)", line):
-            start = max(int(hunk[1]) - 1, 0)
+        if hunk := re.match(r"@@ -(\d+)(,0)?", line):
+            start = int(hunk[1]) - (0 if hunk[2] else 1)
             result, done = result + lines[done:start], start
             continue
         if line[0] != "+":

@@ -1,6 +1,7 @@
 """The options for ordinary designs, their order, and that `check` passes the file after each."""
 
 import json
+import re
 
 import pytest
 
@@ -10,7 +11,7 @@ from quorate.checker.notes import NoteKind
 from quorate.families.windows.advice.answers import changed_to
 from quorate.families.windows.advice.commands import steps_between
 from quorate.families.windows.advice.decisions import Option, manual_failover
-from quorate.families.windows.advice.file_edits import file_diff
+from quorate.families.windows.advice.file_edits import edited_file, file_diff
 from quorate.families.windows.readers import parse_native, read_cluster
 from quorate.report.text.changes import advice_lines
 from tests.families.windows.advice.advising import (
@@ -173,12 +174,12 @@ witness = true"""
 def test_every_decision_is_a_diff_that_keeps_comments_and_line_ends(text, newline):
     text = text.replace("\n", newline)
     imported = parse_native(text, "cluster.toml")
+    uncommented = parse_native(re.sub(r" *#[^\r\n]*", "", text), "cluster.toml")
     manual = Option(imported.cluster).then(manual_failover(imported.cluster))
     clusters = one_decision_away(imported.cluster) | {o.texts[0]: o.cluster for o in manual}
     for decision, cluster in clusters.items():
-        _, diff = file_diff(imported, changed_to(imported, cluster))
-        assert diff, decision
-        edited = patched(text, diff)
+        assert file_diff(uncommented, changed_to(uncommented, cluster))[1], decision
+        *_, edited = edited_file(imported, changed_to(imported, cluster))
         assert edited.count("#") == text.count("#"), decision
         assert edited.count("\n") == edited.count(newline), decision
         read = parse_native(edited, "cluster.toml").cluster
@@ -194,6 +195,7 @@ def test_an_export_gets_the_lines_of_its_supplement(tmp_path):
     }
     export.write_text(json.dumps(records), encoding="utf-8")
     text = "".join(line for line in TWO_AND_ONE.splitlines(True) if line[0] not in "vq")
+    text = re.sub(" *#.*", "", text)
     supplement.write_text(text, encoding="utf-8")
     imported = read_cluster(export, supplement)
     [manual] = [

@@ -10,7 +10,7 @@ from quorate.families.corosync import value_types
 from quorate.families.corosync.config import MOST_LINKS, Cluster
 from quorate.families.corosync.settings import SETTINGS
 from quorate.families.kit.machines import host_of, same_machine
-from quorate.families.kit.origin import shortened
+from quorate.families.kit.names import rejected
 from quorate.families.kit.value_types import ValueType
 
 _Values: TypeAlias = Mapping[str, Any]
@@ -160,7 +160,7 @@ def _section(values: _Values, transport: str, nodes: Sequence[_Values]) -> _Mist
     for key, value in values.items():
         choices = _CHOICES.get(key, "").split()
         if choices and (value.lower() if key.endswith("_priority") else value) not in choices:
-            yield key, f"the value {shortened(value)}; use {' or '.join(choices)}"
+            yield key, f"the value {rejected(value, choices)}; use {' or '.join(choices)}"
     # An export keeps a logger's braces, but none of its values.
     logger = "logging.logger_subsys"
     if any(key.startswith(logger) for key in values) and f"{logger}.subsys" not in values:

@@ -1,6 +1,5 @@
 """A changed cluster as a change of the user's own file, and what `check` would say about it."""
 
-import difflib
 import re
 from collections.abc import Callable, Mapping, MutableMapping, Sequence
 from pathlib import Path
@@ -16,6 +15,7 @@ from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
 from quorate.families.windows.config import Dependency, is_moved, name_pattern
 from quorate.families.windows.config.replicas import primary_instance
+from quorate.families.windows.quotable import QUOTABLE
 from quorate.families.windows.readers import Imported, document, parse_native, read_document
 from quorate.families.windows.readers.group_keys import REQUIRED_SECONDARIES
 from quorate.families.windows.readers.hosted_witness import runs_with_cluster
@@ -23,8 +23,14 @@ from quorate.families.windows.readers.spellings import ALIASES
 from quorate.families.windows.readers.toml_writer import on_one_line
 from quorate.families.windows.readers.wait_keys import write_wait_keys
 from quorate.families.windows.readers.writing import comparable_text
+from quorate.report.excerpts import Vocabulary
+from quorate.report.patches import quotable_diff
 
 NEW_SUPPLEMENT = "supplement.toml"
+
+_STRING_OR_COMMENT = re.compile(
+    r"""(?P<string>"(?:[^"\\\n]|\\.)*"|'[^'\n]*')|(?<![ \t])[ \t]*#.*"""
+)
 
 _ROWS = frozenset(
     {"nodes", "sites", "groups", "resources", "storage", "risks", "links", "virtual_disks"}
@@ -72,8 +78,37 @@ def has_new_doubts(before: Sequence[Note], after: Sequence[Note]) -> bool:
 
 def file_diff(before: Imported, after: Imported) -> tuple[str, str]:
     """The changed lines, and the unified diff, of the cluster file, or of the supplement of an
-    export. If a file cannot be edited so that it reads as `after`, as with keys of an earlier
-    release, there is no diff, and the lines are those that `convert` writes."""
+    export. Neither has a comment or an unknown word, so there is no diff if a changed line has one.
+    If the file cannot be edited or quoted, the lines are those that `convert` writes."""
+    try:
+        path, text, edited = edited_file(before, after)
+    except (InputError, TOMLKitError):
+        path = text = edited = ""
+    # Reports already print the free text of the entries that a fix removes.
+    kept = (*after.acceptances, *after.unmodelled)
+    removed = [entry for entry in (*before.acceptances, *before.unmodelled) if entry not in kept]
+    known = Vocabulary.of_values(QUOTABLE, f"{spelled_out(before)} {spelled_out(after)} {removed}")
+
+    def may_show(line: str) -> bool:
+        return _without_comments(line) == line and known.covers(line)
+
+    old, new = (_without_comments(side).expandtabs(4) for side in (text, edited))
+    lines = changed_lines(old, new).splitlines()
+    lines = [line for line in lines if line[0] != " " or known.covers(line[1:])]
+    if not (path and all(known.covers(line[1:]) for line in lines)):
+        return changed_lines(comparable_text(before), comparable_text(after)), ""
+    return "\n".join(lines), quotable_diff(path, text, edited, may_show)
+
+
+def _without_comments(text: str) -> str:
+    return _STRING_OR_COMMENT.sub(r"\g<string>", text)
+
+
+def edited_file(before: Imported, after: Imported) -> tuple[str, str, str]:
+    """Return the path of the user's file, and its text before and after, with all comments.
+
+    Raises `InputError` or `TOMLKitError` if no edit makes it read as `after`, as with old keys.
+    """
     old, new, text = spelled_out(before), spelled_out(after), before.origin.text
     has_new_witness = is_moved(before.cluster.witness, after.cluster.witness)
     repaired = {n for n, entry in enumerate(before.acceptances) if entry not in after.acceptances}
@@ -83,33 +118,23 @@ def file_diff(before: Imported, after: Imported) -> tuple[str, str]:
             return index in repaired
         return has_new_witness and runs_with_cluster(row["setting"])
 
-    try:
-        if text is None:
-            path, text = before.beside or NEW_SUPPLEMENT, ""
-            if before.beside is not None and Path(path).is_file():
-                text = read_text(Path(path)).removeprefix("\ufeff")
-            keys, settings = dict(_NOT_EXPORTED), tomlkit.parse(text)
-            if "nodes" in settings:
-                keys["nodes"] = {"site": True}
-            groups = settings.get(_spelling("groups", settings), ())
-            if any({"replicas", "hosted_by"} & {*row} for row in groups):
-                keys["groups"] = {**keys["groups"], "replicas": True, REQUIRED_SECONDARIES: True}
-            edited = _edited(text, _only(old, keys), _only(new, keys), obsolete)
-        else:
-            path = before.origin.source
-            edited = _edited(text, old, new, obsolete)
-            if spelled_out(parse_native(edited, path)) != new:
-                raise InputError("the edited file describes a different cluster")
-    except (InputError, TOMLKitError):
-        return changed_lines(comparable_text(before), comparable_text(after)), ""
-    lines = difflib.unified_diff(_lines(text), _lines(edited), path, path, n=2)
-    no_newline = "\n\\ No newline at end of file\n"
-    diff = "".join(line if line.endswith("\n") else line + no_newline for line in lines)
-    return changed_lines(text, edited), diff
-
-
-def _lines(text: str) -> list[str]:
-    return re.findall(r"[^\n]*\n|[^\n]+", text)
+    if text is None:
+        path, text = before.beside or NEW_SUPPLEMENT, ""
+        if before.beside is not None and Path(path).is_file():
+            text = read_text(Path(path)).removeprefix("\ufeff")
+        keys, settings = dict(_NOT_EXPORTED), tomlkit.parse(text)
+        if "nodes" in settings:
+            keys["nodes"] = {"site": True}
+        groups = settings.get(_spelling("groups", settings), ())
+        if any({"replicas", "hosted_by"} & {*row} for row in groups):
+            keys["groups"] = {**keys["groups"], "replicas": True, REQUIRED_SECONDARIES: True}
+        edited = _edited(text, _only(old, keys), _only(new, keys), obsolete)
+    else:
+        path = before.origin.source
+        edited = _edited(text, old, new, obsolete)
+        if spelled_out(parse_native(edited, path)) != new:
+            raise InputError("the edited file describes a different cluster")
+    return path, text, edited
 
 
 def spelled_out(imported: Imported) -> dict[str, Any]:

@@ -6,6 +6,7 @@ from dataclasses import dataclass, fields, replace
 from functools import cached_property
 from typing import assert_never
 
+from quorate.families.kit.names import rejected
 from quorate.families.windows.config.errors import Attribute, Item, Reason, refused
 from quorate.families.windows.config.group_checks import check_affinity_rules, check_groups
 from quorate.families.windows.config.group_sets import (
@@ -173,7 +174,7 @@ class Cluster:
             raise refused(
                 Reason.UNKNOWN_SITE,
                 (Attribute.PREFERRED_SITE,),
-                f"the preferred site {self.preferred_site!r} is not declared",
+                f"the preferred site {rejected(self.preferred_site, sites)} is not declared",
                 one_of(self.preferred_site, "sites", sites),
             )
         if self.votes_change:

@@ -8,6 +8,7 @@ from functools import cached_property
 from itertools import chain, combinations
 
 from quorate.families.kit.cluster import Availability, Failing, Rates, Risk
+from quorate.families.kit.names import rejected
 from quorate.families.windows.config.cluster import Cluster
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
 from quorate.families.windows.config.names import one_of, refuse_bad_names, refuse_unknown_nodes
@@ -127,7 +128,7 @@ def _refuse_unknown(
             continue
         what = of.value
         remedy = one_of(name, what, known) if known else f"declare the {what.removesuffix('s')}"
-        why = f"{name!r} is not one of the declared {what}"
+        why = f"{rejected(name, known)} is not one of the declared {what}"
         raise refused(Reason.UNKNOWN_AT_RISK, (*here, Item(of, index, name)), why, remedy)
 
 

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from quorate.errors import Place
+from quorate.families.kit.names import rejected
 from quorate.families.windows.config.dependencies import TWO_NAMES, CycleFound
 from quorate.families.windows.config.errors import (
     Attribute,
@@ -185,7 +186,7 @@ def _check_dependency(
         raise refused(
             Reason.UNKNOWN_RESOURCE,
             element,
-            f"{provider!r} is not a resource of group {group.name!r}",
+            f"{rejected(provider, others)} is not a resource of group {group.name!r}",
             one_of(provider, "resources", others),
         )
 
@@ -197,8 +198,8 @@ def _check_data(resource: Resource, storage: frozenset[str], here: Element) -> N
             continue
         element = (*here, Item(Attribute.WRITES_TO, index, name))
         why = (
-            f"{resource.name!r} writes to {name!r}, which is neither a resource of kind 'disk' nor "
-            "a shared volume"
+            f"{resource.name!r} writes to {rejected(name, storage)}, which is neither a resource "
+            "of kind 'disk' nor a shared volume"
         )
         if storage:
             remedy = one_of(name, "disks and volumes", storage)
@@ -223,8 +224,8 @@ def _check_subnet(resource: Resource, nodes: Sequence[Node], element: Element) -
         raise refused(
             Reason.SUBNET_OF_NO_NODE,
             element,
-            f"no node is in the subnet {resource.subnet!r} of {resource.name!r}, so it can never "
-            "come online",
+            f"no node is in the subnet {rejected(resource.subnet, known)} of {resource.name!r}, "
+            "so it can never come online",
             one_of(resource.subnet, "node subnets", known),
         )
 

@@ -5,6 +5,7 @@ import enum
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from quorate.families.kit.names import rejected
 from quorate.families.windows.config.dependencies import CycleFound, Dependency, providers_first
 from quorate.families.windows.config.errors import Attribute, Item, Reason, refused
 from quorate.families.windows.config.names import one_of, refuse_bad_names
@@ -133,7 +134,7 @@ def check_group_sets(
                     raise refused(
                         Reason.UNKNOWN_GROUP,
                         (*here, Item(attribute, place, name)),
-                        f"{name!r} is not one of the {what} of this cluster",
+                        f"{rejected(name, meant)} is not one of the {what} of this cluster",
                         one_of(name, what, meant),
                     )
         if group_set.count is not None and not 0 <= group_set.count <= MOST_STARTED:

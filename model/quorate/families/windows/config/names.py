@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterable, Sequence
 from quorate.families.kit.names import bare as bare  # noqa: PLC0414
 from quorate.families.kit.names import nearest as nearest  # noqa: PLC0414
 from quorate.families.kit.names import one_of as one_of  # noqa: PLC0414
+from quorate.families.kit.names import rejected
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
 
 
@@ -43,7 +44,7 @@ def refuse_unknown_node(name: str, element: Element, nodes: Sequence[str]) -> No
         raise refused(
             Reason.UNKNOWN_NODE,
             element,
-            f"{name!r} is not a node of this cluster",
+            f"{rejected(name, nodes)} is not a node of this cluster",
             one_of(name, "nodes", nodes),
         )
 
@@ -54,7 +55,7 @@ def refuse_unknown_site(
     """Raises `RefusedError` if the site of `who` is not declared."""
     if site is None or site in sites:
         return
-    why = f"{who} is in site {site!r}, which is not declared"
+    why = f"{who} is in site {rejected(site, sites)}, which is not declared"
     if sites:
         raise refused(Reason.UNKNOWN_SITE, element, why, one_of(site, "sites", sites))
     raise refused(Reason.NO_SITE_DECLARED, element, why, "declare the site")

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
+from quorate.families.kit.names import rejected
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
 from quorate.families.windows.config.groups import Group, Replication
 from quorate.families.windows.config.names import (
@@ -85,7 +86,7 @@ def check_storage(
 def _check_name(row: Storage, known: Collection[str], here: Element) -> None:
     if row.name in known:
         return
-    why = f"{row.name!r} is neither a resource of kind 'disk' nor a shared volume"
+    why = f"{rejected(row.name, known)} is neither a resource of kind 'disk' nor a shared volume"
     element = (*here, Attribute.NAME)
     if known:
         remedy = one_of(row.name, "disks and volumes", known)

@@ -7,6 +7,7 @@ from typing import Any, TypeAlias, assert_never
 
 from quorate.checker.takeovers import takeover_seconds
 from quorate.errors import InputError, Place
+from quorate.families.kit.names import rejected
 from quorate.families.kit.spellings import NODE_IN_SITE, SITES_AS_TABLE
 from quorate.families.kit.toml_mistakes import ONE_WITNESS
 from quorate.families.windows.config import bare, name_pattern, nearest, with_brackets
@@ -129,7 +130,7 @@ def unknown_choice(value: str, key: Key, where: KeyPath) -> RefusedKeyError:
         hint = f"did you mean {near!r}?"
     else:
         hint = f"did you mean {near!r}? It is one of {listed}"
-    reason = f"{shortened(value)} is not a valid value; {hint}"
+    reason = f"{rejected(value, [*key.choices, *words])} is not a valid value; {hint}"
     return RefusedKeyError(where, reason, meant=near)
 
 
@@ -365,7 +366,7 @@ def _described(value: object) -> str:
     if isinstance(value, bool):
         return f"the boolean {str(value).lower()}"
     if isinstance(value, str):
-        return f"the text {shortened(value)}"
+        return f"the text {rejected(value)}"
     return _TYPE_NAMES.get(type(value), "a date or a time")
 
 

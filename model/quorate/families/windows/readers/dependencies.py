@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 
 from quorate.checker.files import printable
 from quorate.families.windows.config import HERE, DependencyError, nearest, parse_dependency
+from quorate.text import without_credentials
 
 _WORD = re.compile(r"(?:and|or)(?![^\W_])", re.IGNORECASE)
 _BETWEEN = re.compile(r"[\s\[\]\"'`]*")
@@ -84,6 +85,8 @@ _SHOWN = 60
 def unreadable(error: DependencyError) -> str:
     """A sentence that points to the place in the text. Escapes invisible characters, and cuts a
     long text around the place."""
+    if without_credentials(error.text) != error.text:
+        return "this is not a dependency expression; put resource names in [brackets]"
     before, after = printable(error.text[: error.start]), printable(error.text[error.start :])
     if len(before) > 3 * _SHOWN:
         before = f"{before[:_SHOWN]}...{before[-_SHOWN:]}"

@@ -12,6 +12,7 @@ from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
 from quorate.families.kit.cluster import RATES
+from quorate.families.kit.names import rejected
 from quorate.families.kit.origin import Origin
 from quorate.families.kit.toml import corrected_toml
 from quorate.families.windows.config import (
@@ -71,7 +72,7 @@ from quorate.families.windows.readers.hosted_witness import (
     notes_on,
 )
 from quorate.families.windows.readers.imported import Imported
-from quorate.families.windows.readers.key import KeyPath, RefusedKeyError, key_path, shortened
+from quorate.families.windows.readers.key import KeyPath, RefusedKeyError, key_path
 from quorate.families.windows.readers.keys import KEY_NAMES, rule_of
 from quorate.families.windows.readers.leases import beside_leases, lease_notes, with_leases
 from quorate.families.windows.readers.refusals import all_refused, native_remedy
@@ -108,6 +109,7 @@ from quorate.families.windows.readers.virtual_disks import (
     with_pool_layout,
 )
 from quorate.families.windows.readers.wait_keys import read_objectives, read_timers
+from quorate.text import MASK
 
 _BYTE_ORDER_MARK = "\ufeff"
 
@@ -399,14 +401,17 @@ def _dependency(
         meant = meant_dependency(text, names, own)
         if meant is None:
             raise RefusedKeyError(where, unreadable(error)) from None
-        for provider in parse_dependency(meant).providers:
+        providers = parse_dependency(meant).providers
+        for provider in providers:
             if provider == own:
                 reason = f"{own!r} depends on itself; remove that dependency"
                 raise RefusedKeyError(where, reason) from None
             if provider not in names:
+                is_masked = any(MASK in rejected(name, names) for name in providers)
+                form = "its name in [brackets]" if is_masked else written(meant)
                 reason = (
-                    f"{shortened(provider)} is not a resource of this group; declare it here and "
-                    f"write {written(meant)}, or remove the dependency"
+                    f"{rejected(provider, names)} is not a resource of this group; declare it here "
+                    f"and write {form}, or remove the dependency"
                 )
                 raise RefusedKeyError(where, reason) from None
         reason = f"names need [brackets] and are joined by 'and' or 'or'; write {written(meant)}"

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from quorate.checker.notes import Note, NoteKind
+from quorate.families.kit.names import rejected
 from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.config.groups import Replica, Replication
@@ -63,7 +64,7 @@ def _replicas(
 
 def unknown_host(name: str, where: KeyPath) -> RefusedKeyError:
     remedy = "leave out the name of the instance" if "\\" in name else "correct it"
-    reason = f"{shortened(name)} is neither a node nor the role of an instance; {remedy}"
+    reason = f"{rejected(name)} is neither a node nor the role of an instance; {remedy}"
     return RefusedKeyError(where, reason)
 
 
@@ -85,7 +86,7 @@ def _with_owners(row: Table, nodes: tuple[str, ...], where: KeyPath) -> Table:
     members, resources = row[FAILOVER_SET], row["resources"]
     for place, name in enumerate(members or ()):
         if name not in nodes:
-            reason = f"{shortened(name)} is not a node of this cluster; correct or remove it"
+            reason = f"{rejected(name, nodes)} is not a node of this cluster; correct or remove it"
             raise RefusedKeyError((*where, FAILOVER_SET, place), reason)
     if members is not None:
         resources = tuple(_owned_by(resource, members, nodes) for resource in resources)

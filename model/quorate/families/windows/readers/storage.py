@@ -6,6 +6,7 @@ from itertools import islice, product
 
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.notes import Note, NoteKind
+from quorate.families.kit.names import rejected
 from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import (
     Cluster,
@@ -29,7 +30,7 @@ from quorate.families.windows.config.needs import left_without
 from quorate.families.windows.config.recovery_sites import disasters
 from quorate.families.windows.readers.checked import Table
 from quorate.families.windows.readers.imported import Imported
-from quorate.families.windows.readers.key import RefusedKeyError, Touches, shortened
+from quorate.families.windows.readers.key import RefusedKeyError, Touches
 from quorate.families.windows.readers.remarks import few_of, first_few, quoted
 from quorate.families.windows.readers.unmodelled import Unmodelled
 
@@ -48,7 +49,7 @@ def read_storage(values: Table, nodes: Sequence[Node]) -> Iterator[Storage]:
             reason = "replication needs two sites; list the sites of all copies, or remove this key"
             raise RefusedKeyError(("storage", index, "replication"), reason)
         if row["source"] not in {None, *storage.sites}:
-            reason = f"{shortened(row['source'])} has no copy; name one of this entry's sites"
+            reason = f"{rejected(row['source'])} has no copy; name one of this entry's sites"
             raise RefusedKeyError(("storage", index, "source"), reason)
         if storage.replication is Replication.ASYNCHRONOUS:
             source = row["source"] or _usual_source(storage, values, nodes)

@@ -12,10 +12,11 @@ from typing import Any
 
 from quorate.checker.files import read_text, shown
 from quorate.errors import InputError, Place
+from quorate.families.kit.names import rejected
 from quorate.families.kit.origin import Origin
 from quorate.families.kit.toml import parse_toml
 from quorate.families.windows.readers.checked import Table, unknown_key, wrong_shape
-from quorate.families.windows.readers.key import Key, KeyPath, RefusedKeyError, Shape, shortened
+from quorate.families.windows.readers.key import Key, KeyPath, RefusedKeyError, Shape
 from quorate.families.windows.readers.keys import KEY_NAMES, keys_in
 from quorate.families.windows.readers.spellings import normalise
 
@@ -206,6 +207,6 @@ def _unknown_row(name: str, key: Key) -> str:
         return "this entry has no name; set name to the exported object that it describes"
     what = "roles" if key.path == "groups" else key.name
     return (
-        f"{shortened(name)} is not one of the {what} of the export; a settings file (--with) "
+        f"{rejected(name)} is not one of the {what} of the export; a settings file (--with) "
         "cannot add others"
     )

@@ -14,6 +14,7 @@ from typing import assert_never
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
+from quorate.families.kit.names import rejected
 from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.config.names import nearest
@@ -99,8 +100,8 @@ def unmodelled(rows: Sequence[Table], cluster: Cluster, origin: Origin) -> Itera
             if name.casefold() not in groups:
                 raise RefusedKeyError(
                     ("unmodelled", index, "about", number),
-                    f"{name!r} is not a group of this cluster; name one, or remove the key to mean "
-                    "all groups",
+                    f"{rejected(name, groups)} is not a group of this cluster; name one, or remove "
+                    "the key to mean all groups",
                 )
         touches = Touches(row["touches"])
         if about and touches in {Touches.MEMBERSHIP, Touches.SURVIVAL}:

@@ -11,6 +11,7 @@ from quorate.families.windows.readers.exports.kinds import (
     Kind,
     canonical,
 )
+from quorate.text import without_credentials
 
 FULL_TEXT = (
     "print it in full with $FormatEnumerationLimit = -1 and Format-List | Out-File -Width 4096, "
@@ -182,7 +183,7 @@ def without_dots(printed: str) -> str:
 
 def shown(value: object) -> str:
     """A value for a message, on one line of limited length."""
-    text = repr(value)
+    text = without_credentials(repr(value))
     return text if len(text) <= _SHOWN else f"{text[:_SHOWN]}..."
 
 
