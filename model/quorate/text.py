@@ -27,7 +27,7 @@ _VALUE = r"""(?:"[^"\n]*"|'[^'\n]*'|\{[^}\n]*\}|\S*[^\s'",;.)\]])"""
 _CREDENTIALS = re.compile(
     rf"""
     (?:(?<=\w://)|(?<=\w\w:/)(?!/)) \S{{1,2000}} (?=@)  # a URL's login; a path keeps one slash
-    | (?<=\w:) (?<!systemd:) (?<!service:) [^\s/\\]{{1,2000}} (?=@(?!sha256:))  # user:password@
+    | (?<=\w:) (?<!systemd:) (?<!service:) [^\s/\\]{{1,200}} (?=@(?!sha256:))  # user:password@
     | (?<=[\w/]\?) [\w-]+={_VALUE}  # a URL's query
     | (?P<key> (?:;\w+|pass(?:word|wd)?|pwd|secret|(?:account|access|api)[_-]?key)= ) {_VALUE}
     """,

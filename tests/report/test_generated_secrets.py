@@ -17,7 +17,7 @@ from quorate.text import without_credentials
 from tests.cli import running
 from tests.families.edited import FAMILIES, example
 from tests.families.windows.advice.advising import one_decision_away
-from tests.sweeping import TIMES, one_in
+from tests.sweeping import TIMES, one_in, swept
 
 MARKER = "Zebra7x"
 CREDENTIALS = (
@@ -121,7 +121,7 @@ def test_a_patch_has_no_comment_and_applies(tmp_path, name, newline):
 @pytest.mark.parametrize(
     ("name", "text"),
     [
-        ("c.toml", PAIR.replace("\n", f" # {MARKER}\n")),
+        pytest.param("c.toml", PAIR.replace("\n", f" # {MARKER}\n"), marks=swept),
         ("c.toml", PAIR.replace("node-majority", CREDENTIALS[0])),
         ("quorate.toml", f'[[clusters]]\nname = "a"\nfiles = ["{CREDENTIALS[0]}"]'),
     ],

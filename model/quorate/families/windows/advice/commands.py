@@ -36,6 +36,7 @@ from quorate.families.windows.config.missing_dependencies import (
 )
 from quorate.families.windows.config.witnesses import path_in
 from quorate.report.text.changes import typed
+from quorate.text import without_credentials
 
 # Settings as commands of the FailoverClusters module of PowerShell (wsfc.md 9.5).
 
@@ -150,7 +151,7 @@ def _witness(witness: Witness | None, version: WindowsVersion, *, disk_alone: bo
             kind = "NodeAndDiskMajority" if old else "DiskWitness"
             return f"-{'DiskOnly' if disk_alone else kind} {quoted(witness.name)}"
         case WitnessKind.FILE_SHARE:
-            path = path_in(witness.name) or f"<path of {witness.name}>"
+            path = path_in(witness.name) or f"<path of {without_credentials(witness.name)}>"
             return f"-{'NodeAndFileShareMajority' if old else 'FileShareWitness'} {quoted(path)}"
         case WitnessKind.CLOUD:
             account = quoted(WitnessKind.CLOUD.placeholder)
