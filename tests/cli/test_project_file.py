@@ -306,7 +306,7 @@ def test_the_last_cluster_can_be_retired():
         shutil.rmtree(folder)
     change({"quorate.toml": "# Nothing is left.\n"})
     assert quorate("check").stdout.startswith("NOTHING CHECKED: there was no cluster to check")
-    assert api.compare("../base", ".").report.verdict == "PASS: 2 removed, 2 warnings"
+    assert api.compare("../base", ".").report.verdict == "NOTHING CHECKED: 2 removed, 2 warnings"
 
 
 @pytest.mark.slow

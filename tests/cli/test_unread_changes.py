@@ -75,7 +75,7 @@ def lines_of_examples():
                     yield name, str(path), index
 
 
-@pytest.mark.parametrize(("name", "path", "index"), one_in(97, [*lines_of_examples()]))
+@pytest.mark.parametrize(("name", "path", "index"), one_in(130, [*lines_of_examples()]))
 def test_same_requires_that_a_reader_understood_the_line(name, path, index):
     """The line gets a word that no program knows, and the change replaces it with another."""
     files = {str(path): text for path, text in example(name).items()}
@@ -150,6 +150,10 @@ EDITS = [
     (3, {"web.sh": UNKNOWN_SCRIPT.replace("tune", "<tune|detune>")}),
     (3, {"web.sh": SETUP + ADDRESS + "<|tune-cluster --fencing off\n>"}),
     (0, {"web.sh": SETUP + ADDRESS + "tune-cluster\n<|mkdir /srv/www\n>"}),
+    (0, {"web.sh": f"pcs host auth a b -u hacluster -p <one|two>\n{UNKNOWN_SCRIPT}"}),
+    (0, {"web.sh": f'echo "<Building|Creating> the cluster"\n{UNKNOWN_SCRIPT}'}),
+    (3, {"web.sh": UNKNOWN_SCRIPT, "tune.sh": ". ./more.env\n", "more.env": "FENCE=<yes|no>\n"}),
+    (3, {"web.sh": f"{SETUP}{ADDRESS}cp a.res /etc/drbd.d/\n", "a.res": "protocol <C|A>;\n"}),
 ]
 
 
@@ -162,7 +166,7 @@ def edited(files):
     return compared(base, head)
 
 
-@pytest.mark.parametrize(("code", "files"), one_in(3, EDITS))
+@pytest.mark.parametrize(("code", "files"), one_in(6, EDITS))
 def test_only_a_harmless_change_passes_beside_an_unread_part(code, files):
     assert edited(files).exit_code == code
 
@@ -180,6 +184,9 @@ NEW_FILES = [
     (3, WEB, "ops/a.yml", "- hosts: all\n  tasks:\n    - command: pcs node standby a\n"),
     (3, WEB, "tuning.crm", "property stonith-enabled=false\n"),
     (0, WEB, "ops/a.sh", "pcs status --full\ncrm configure show\n"),
+    (3, WEB, "cron.d/a", "# After pcs cluster setup\n0 2 * * * root pcs resource disable config\n"),
+    (0, WEB, "ops/a.yml", "- name: Has pcs cluster setup worked?\n  command: pcs constraint\n"),
+    (3, STORE, "job.yaml", "command:\n  - etcdctl\n  - member\n  - remove\n"),
     (0, WEB, "ops/a.ps1", "Set-ClusterQuorum -NoWitness\n"),
     (0, WEB, "other/corosync.conf", corosync_conf("other")),
     (3, STORE, "a/b/c/shrink.sh", "etcdctl \\\n  member remove 1\n"),
@@ -244,6 +251,9 @@ ORDERS = [
     (0, ordered("order x then y", "<|pcs resource delete x>")),
     (1, {"a.toml": ROLE % "[x] <and|or> [y]"}),
     (0, {"a.toml": ROLE % "[x]<| and [y]>"}),
+    (1, ordered("order x then y", "order y then x", "<order x then z|>")),
+    (0, ordered("order x then y", "<order y then x|>")),
+    (1, ordered("pcs resource create <v|w> ocf:heartbeat:Dummy", "<order x then v|>")),
 ]
 
 

@@ -43,7 +43,7 @@ allow_unlisted = false
 """
 _WHY_BASELINE = {
     Mark.FAIL: "It fails today, so only a change for the worse is stopped.",
-    Mark.UNKNOWN: "It is UNKNOWN, so no change to it can be shown to be safe.",
+    Mark.UNKNOWN: "It is UNKNOWN, so only harmless changes to it pass.",
 }
 _ABOUT_OTHER_FILES = {"unused-files", "other-services", "not-read"}
 _STRAY = "no listed cluster reads this file; if it affects a cluster, list it or an export"

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.analysis.footprint import contents
+from quorate.analysis.influence import kustomized
 from quorate.analysis.loading import PROJECT_FILE
 from quorate.analysis.project import Omission, Project
 from quorate.analysis.repository_change import RepositoryChange
@@ -45,6 +46,10 @@ class CoverageChange(RepositoryChange):
             is_reported = not gap.acts_on if gap in self._new_gaps else gap.stops_check
             if is_reported:
                 yield replace(_warning(gap.warning, gap.place), mark=gap.mark)
+        for path in (self.in_head(gap.path) for gap in self.base.gaps if gap.acts_on):
+            if not os.path.lexists(path):
+                place = Place.of(path).relative()
+                yield _warning(f"The change removes {place}, which acted on a cluster.", place)
         if new:
             yield from _narrowed(old or Project(new.file, new.root), new)
             yield from (one for omission in new.unchecked for one in self._edit_of(omission, new))
@@ -94,7 +99,9 @@ def _checked_files(survey: Survey) -> Iterator[Path]:
 
 
 def _files_at(path: Path) -> list[Path]:
-    """Return a file, or the files in a folder that may configure something."""
+    """Return a file with its patches, or the files in a folder that may configure something."""
+    if path.stem == "kustomization" and os.path.isfile(path):
+        return [path, *filter(os.path.isfile, kustomized(path, set()))]
     if not os.path.isdir(path):
         return [path] if os.path.lexists(path) else []
     return [p for p in all_below(path) if not (is_unrelated_name(p.name) or is_document(p))]

@@ -35,6 +35,7 @@ from quorate.families.deployment.relevance import (
     TOOLS,
     configures_other_program,
     is_document,
+    is_inert,
 )
 from quorate.families.deployment.sources import source_of
 
@@ -47,6 +48,7 @@ _COMPANION_KINDS = {
     *("Service", "ConfigMap", "Secret", "PodDisruptionBudget", "NetworkPolicy"),
     *("HorizontalPodAutoscaler", "PersistentVolumeClaim", "PersistentVolume", "StorageClass"),
 }
+_MAY_NAME_FILES = {".sh", ".bash", ".ps1", ".yml", ".yaml", ".conf"}
 _OBJECT_NAME = re.compile(r"""(?:[nN]ame|\bapp|/instance|\bcomponent): *["']?([\w.-]++)""")
 _PATH = re.compile(r"(?<=build: )[\w.-]++|(?<=context: )[\w.-]++|[\w-]*+[./][\w./-]*+")
 
@@ -70,7 +72,7 @@ def _used_by(loaded: Loaded[Any]) -> list[Path]:
     folder = folder_of(loaded)
     read = [Path(loaded.source), *map(Path, loaded.others), *sorted(loaded.files_read)]
     if loaded.family is not CLAIM_FILES:
-        return [*read, *mounted_by(read, nodes_of(loaded)), folder / ".env"]
+        return [*read, *mounted_by(read, nodes_of(loaded)), *named_by(loaded), folder / ".env"]
     # A spec can import the modules and packages beside it.
     modules = [Path(loaded.source)]
     for module in modules:
@@ -79,6 +81,21 @@ def _used_by(loaded: Loaded[Any]) -> list[Path]:
             files = {folder / f"{name}.py", *(folder / name).rglob("*.py")}
             modules += sorted(filter(os.path.isfile, files - {*modules}))
     return modules
+
+
+def named_by(loaded: Loaded[Any]) -> list[Path]:
+    """Return the files that the cluster's scripts and settings may run, include or copy."""
+    own = {Path(loaded.source), *map(Path, loaded.others), *loaded.files_read}
+    queue = sorted(p for p in own if p.suffix in _MAY_NAME_FILES and not _kind_of(p))
+    named: list[Path] = []
+    for file in queue:
+        words = _PATH.findall(str(contents(file)).replace("\\", "/"))
+        for name in sorted({*(word.lstrip("/") for word in words), *map(os.path.basename, words)}):
+            path = Path(os.path.normpath(file.parent / name))
+            if os.path.isfile(path) and path not in {*own, *named} and not is_inert(path):
+                named.append(path)
+                queue += [path] if path.suffix in _MAY_NAME_FILES else []
+    return named
 
 
 def relevant_paths(found: Found) -> list[Path]:
@@ -111,11 +128,15 @@ def _relevant_files(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
     files, used = files_of(loaded), {*_used_by(loaded)}
     is_deployment = any(_kind_of(file) for file in files.values())
 
+    def is_included(file: Path) -> bool:
+        directive = re.compile(rf"(?m)^include.*{re.escape(file.name)}")
+        return bool(_kind_of(file)) or any(directive.search(text_of(path)) for path in used)
+
     def matters(key: Path | str, file: Path) -> bool:
         if isinstance(key, str):
             return True
         is_ours = file.name == PROJECT_FILE or file.match(".quorate-*.schema.json")
-        if is_ours or (configures_other_program(file) and not _kind_of(file)):
+        if is_ours or (configures_other_program(file) and not is_included(file)):
             return False
         if file in used:
             return True
@@ -231,10 +252,12 @@ class _Part:
 
     @property
     def is_tool(self) -> bool:
-        """Whether the part only runs proxies or monitoring tools, without a script of its own."""
+        """Whether the part runs only proxies, monitoring tools or plain PostgreSQL."""
         images = re.findall(r"(?m)^[ -]*image: .*?([^/\s]+)$", self.text)
         may_configure = CHANGES_SETTINGS.search(self.text) or re.search(r"sh\b|build:", self.text)
-        return bool(images) and all(map(TOOLS.search, images)) and not may_configure
+        is_plain = "patroni" not in self.text.lower()
+        are_others = (TOOLS.search(i) or (is_plain and i.startswith("postgres:")) for i in images)
+        return bool(images) and all(are_others) and not may_configure
 
     def is_member(self, nodes: Collection[str]) -> bool:
         is_product = _PRODUCT.search(f"{self.name} {self.definition}")

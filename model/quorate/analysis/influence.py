@@ -12,27 +12,48 @@ from quorate.families import BUILT_ON
 from quorate.families.deployment.recognition import text_of
 from quorate.families.deployment.relevance import is_document, may_change_deployment
 
-_CALL = (
-    r"(?:^|[\s;&|(\"'/])(?:%s) +(?=[a-z$\"\\-])(?!(?:-\S+ )*(?:\w+ ){0,2}(?:status|show|config|list"
-    r"|nodes|query|cleanup|version|help|locate)(?![\w=-]| (?:update|restore|checkpoint))"
-    r"|[^;&|#\n]{0,200}?(?<= )(?:--(?:query|version|help|locate|list|cleanup)|-Q)\b)"
-)
+_TOOLS = r"""
+    (?:^|[\s;&|("'/$])
+    (?: (?:pcs|crm)(?=\ +(?:[-$"<]|con[fs]|res|stonith|prop|node|cluster|quorum|qdevice|cib|maint))
+    | (?<=\$)(?:PCS|CRM) | crm_(?:attribute|resource|standby) | cibadmin
+    | stonith_admin | pvecm | pvesr | ha-manager )
+    \ ++(?=[a-z$"<-])
+    (?! (?:-\S+\ )*(?:\w+\ ){0,2}
+      (?:status|show|list|nodes|query|cleanup|version|help|locate)(?![\w=-])
+    | (?:\w+\ |constraint\ \w+\ )config\b(?!\ update)
+    | (?:config|constraint|resource|stonith|property)\ *(?:$|[|;&>)"']|--full|--all|backup)
+    | [^;&|\#\n]{0,200}?(?<=\ )(?:--(?:query|version|help|locate|list|cleanup|history)|-Q)\b )
+"""
 """A call of a cluster tool counts as a change, unless it is known to be harmless."""
 _COMMANDS = {
-    "corosync": _CALL % "pcs|crm|crm_(?:attribute|resource|standby)|cibadmin|pvecm|ha-manager"
-    + r"|^(?:property|primitive|location|colocation|order|(?:rsc|op)_defaults) [^\n]*[=:]|<nvpair "
-    + r"|corosync-(?:cmapctl -[sd]|quorumtool -[ev])|pvesh (?:set|create|delete) /cluster"
-    + r"|ceph osd pool set|(?:sed -i|>|\btee |\bcp ).{0,200}(?:corosync\.conf|/sbd)\s",
-    "windows": r"(?i:\b(?:Add|Set|Remove)-(?:Cluster[a-z]|SqlAvailability|DbaAg)"
-    r"|\(Get-Cluster.{0,200}\)\.\w+ *=|ALTER AVAILABILITY GROUP)",
-    "etcd": r"etcdctl\b.{0,200}\bmember\W+(?:add|remove|update)\b",
-    "patroni": r"patronictl\b.{0,200}\b(?:edit-config|pause)\b|PATCH.{0,500}:8008/config",
-    "sentinel": r"(?i:(?:redis|valkey)-cli\b.{0,200}\b(?:sentinel\W+(?:set|monitor|remove)"
-    r"|replicaof|slaveof|config\W+set\W+(?:min-|append|save|replica-|slave-)))",
+    "corosync": (
+        f"(?x:{_TOOLS})",
+        r"^(?:property|primitive|location|colocation|order|(?:rsc|op)_defaults) .*[=:]|<nvpair ",
+        r"\b(?:p?cs|pacemaker)_(?:property|resource|primitive|stonith|constraint\w*) ?[:{]",
+        r"corosync-(?:cmapctl -[sd]|quorumtool -[ev])",
+        r"systemctl (?:disable|mask) .{0,200}(?:pacemaker|corosync|sbd|pve-ha)",
+        r"pvesh (?:set|create|delete) /cluster|ceph osd pool set|\b(?:qm|pct) set ",
+        r"(?:sed -i|>|\btee |\bcp ).{0,200}(?:corosync\.conf|/sbd)$",
+    ),
+    "windows": (
+        r"(?i:\b(?:Add|Set|Remove)-(?:Cluster(?!Log)[a-z]|SqlAvailability|DbaAg))",
+        r"(?is:Get-Cluster.{0,2000}(?:\)|\$\w+)\.\w+ *=|ALTER AVAILABILITY GROUP)",
+    ),
+    "etcd": (r"etcdctl\b.{0,200}\bmember\W+(?:add|remove|update)\b",),
+    "patroni": (
+        r"patronictl\b.{0,200}\b(?:edit-config|pause)\b|PATCH.{0,500}/config\b",
+        r"(?i:\bALTER .{0,200}SET (?:synchronous_|fsync))",
+    ),
+    "sentinel": (
+        r"(?i:(?:redis|valkey)-cli\b.{0,200}\b(?:sentinel\W+(?:set|monitor|remove)"
+        r"|replicaof|slaveof|config\W+set\W+(?:min-|append|save|replica-|slave-)))",
+    ),
 }
+_NOT_RUN = {".txt", ".log", ".out", ".json", ".toml", ".csv"}
 _NEW_CLUSTER = re.compile(r"pcs cluster setup|crm cluster init|pvecm create|New-Cluster\b")
-_RUNNABLE = {".yml", ".yaml", ".service", ".sql", ".tf", ".pp", ".sls", ".pcs", ".crm", ".xml"}
-"""Besides scripts, these files may have commands, as a playbook or a Kubernetes job does."""
+_REMARK = re.compile(r"""(?m)(?:^|[ \t])#.*|^ *+- name: .*|^\s*+echo ["'][^|>;&`(\n]*$""")
+_CONTINUATION = re.compile(r"\\\n|\n +- (?!\w+: )")
+"""A command goes on after a backslash, or in the next item of a YAML list."""
 
 
 def affected_by(unread: Found, clusters: Sequence[Found]) -> tuple[str, ...]:
@@ -58,7 +79,7 @@ def _acts_on(unread: Found, cluster: Found) -> bool:
         return False
     if unread.family in _families_of(cluster) and folder in {path, path.parent}:
         return True
-    is_for_cluster = has_commands_for(path, cluster) and not _NEW_CLUSTER.search(text_of(path))
+    is_for_cluster = has_commands_for(path, cluster) and not _NEW_CLUSTER.search(_commands_in(path))
     return is_for_cluster or path in companions_of(cluster.path)
 
 
@@ -69,14 +90,15 @@ def _families_of(cluster: Found) -> set[str]:
 
 def has_commands_for(path: Path, cluster: Found) -> bool:
     """Whether a file has commands that change clusters of this kind."""
-    if is_document(path) or not (is_script(path) or _RUNNABLE.intersection(path.suffixes)):
+    if is_document(path) or path.suffix.lower() in _NOT_RUN:
         return False
     if families_changed_by(path) & _families_of(cluster):
         return True
     # Applications have many scripts that talk to a database, so only those nearby count.
-    is_near = cluster.path.is_file() and cluster.path.parent in path.parents[:2]
+    is_near = cluster.path.parent in path.parents[:2]
     is_suspect = is_near and is_script(path) and cluster.loaded and database_of(cluster)
-    return bool(is_suspect) and may_change_deployment(path, [cluster.path.name])
+    names = [file.name for file in cluster.files_read if file.suffix not in {"", *_NOT_RUN}]
+    return bool(is_suspect) and may_change_deployment(path, names)
 
 
 def is_script(path: Path) -> bool:
@@ -85,8 +107,12 @@ def is_script(path: Path) -> bool:
 
 
 def families_changed_by(path: Path) -> set[str]:
-    text = re.sub(r"(?m)^[ \t]*+#.*|\\\r?\n", "", text_of(path))
-    return {name for name, pattern in _COMMANDS.items() if re.search(f"(?m){pattern}", text)}
+    text = _commands_in(path)
+    return {name for name, forms in _COMMANDS.items() if re.search(f"(?m){'|'.join(forms)}", text)}
+
+
+def _commands_in(path: Path) -> str:
+    return _CONTINUATION.sub(" ", _REMARK.sub("", text_of(path).replace("\r", "")))
 
 
 def kustomized(kustomization: Path, seen: set[Path]) -> Iterator[Path]:

@@ -111,13 +111,19 @@ def _lost_start_orders(pair: RevisionPair) -> Iterator[Regression]:
     import networkx as nx  # noqa: PLC0415 - It is slow to import.
 
     old_graph, new_graph = (nx.from_dict_of_lists({**o}, nx.DiGraph) for o in (old, new))
-    # An order that contradicts what the resources need has to be changed.
-    refuted = (r for r in before.results if r.counterexample is not None)
-    is_wrong = any(result.claim.name == "online-needs-dependencies" for result in refuted)
-    if is_wrong or not nx.is_directed_acyclic_graph(old_graph):
-        return
-    for step in (step for step in old if step in new):
+    if len(old) == len(new):
+        # A step that takes the position of a removed one has been renamed.
+        renamed = {a: b for a, b in zip(old, new, strict=True) if a not in new and b not in old}
+        old_graph = nx.relabel_nodes(old_graph, renamed)
+    # No order within a cycle was proved, and a refuted order may have to be reversed.
+    for cycle in [*nx.strongly_connected_components(old_graph)]:
+        old_graph.remove_edges_from([*old_graph.subgraph(cycle).edges])
+    refuted = (r.claim.name for r in before.results if r.counterexample is not None)
+    may_reverse = "online-needs-dependencies" in refuted
+    for step in (step for step in new if step in old_graph):
         lost = nx.descendants(old_graph, step) - nx.descendants(new_graph, step)
+        if may_reverse:
+            lost -= nx.ancestors(new_graph, step)
         if remaining := sorted(lost & new.keys()):
             text = as_sentence(f"{step} no longer waits for {some(remaining)}")
             yield Regression(Mark.FAIL, "", step, text, Place(after.loaded.source))

@@ -80,6 +80,8 @@ def why_unchecked(path: Path, clusters: Sequence[Found]) -> str | None:
     if is_saved_status(path):
         return "this looks like a saved status; put it beside its cluster's files, as a .txt file"
     if _may_change_cluster(path, clusters):
+        if not (is_script(path) and "corosync" in families_changed_by(path)):
+            return "this file has commands that may change a cluster; check an export of the result"
         return (
             "this script may change a cluster; check an export of the result, or list a pcs or "
             "crm script after the one that builds the cluster"

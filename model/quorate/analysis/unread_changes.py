@@ -7,17 +7,19 @@ unknown, unless the readers' tables show that it is harmless.
 import os
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain, islice
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.footprint import cluster_contents
+from quorate.analysis.footprint import cluster_contents, files_of, named_by
 from quorate.analysis.found import settings_text
 from quorate.analysis.hunks import MOST_READINGS, hunks, without
+from quorate.analysis.influence import is_script
 from quorate.analysis.loading import load_together
 from quorate.analysis.revision import Revision
+from quorate.checker.candidates import has_cluster_word
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
 from quorate.checker.files import recording_reads
@@ -26,23 +28,31 @@ from quorate.checker.notes import Note
 from quorate.checker.results import Mark
 from quorate.checker.selection import Selection
 from quorate.errors import InputError, Place
+from quorate.families.deployment.recognition import text_of
 from quorate.families.kit.settings import NESTED_VALUE, Lookup, recording_lookups
 from quorate.report.comparison import Regression
+from quorate.report.text.results import some
 
 _PASSWORD = re.compile(
     r"""(?ix)
     ( auth-pass\ \S+\  | -cli\ (?:\S+\ ){0,6}?-a\  | ://[\w.-]*:(?=[^\s/]+@)
+    | pcs\ \w+\ auth\ .{0,500}?-p\  | echo\ (?:["']?\w+:)?(?=\S+\ ?\|\ ?(?:sudo\ )?(?:ch)?passwd)
+    | (?:-AccessKey|ConvertTo-SecureString)[ ]
     | (?:passw(?:or)?d|(?:require|[_-])pass|(?:master|primary|cli_)auth)
       (?:"\ value=|\n\ +value:\ |["']?(?:\ *[:=]\ *|\ +)) )
-    ["']?(?!(?:yes|no|true|false|null|\d)\b)(\w[\w!%*+./=?^~#@-]*+)["']?(?![(:])
+    ["']?(?!(?:yes|no|on|off|true|false|null|\d)\b)(\w[\w!%*+./=?^~#@-]*+)["']?(?![(:])
     """
 )
 """Matches what introduces a password, and then the password. A switch or a variable is none."""
+_STARTS_MEMBER = re.compile(r"(?m)^\s*+(?:exec )?\S*(?:(?:redis|valkey)-se\w+|patroni|etcd) ")
 _WITHOUT_EFFECT = re.compile(
-    r"(?m)^ *(?:-|pcs property set|crm configure property|(?:Write-Host|Write-Verbose|Start-Sleep)"
-    r" [^(){};|>`\n]*)? *(?:\n|\Z)"
+    r"""(?mx)^\ *
+    (?: - | pcs\ property\ set | crm\ configure\ property  # Its only setting was harmless.
+    | (?:Write-Host|Write-Verbose|Start-Sleep|Set-ClusterLog|sleep) \ [^(){};&|>`\n]*
+    | (?:sudo\ )?(?:dnf|yum|zypper|apt(?:-get)?)\ (?:-\S+\ )*install\ [\w\ -]*
+    | echo\ ["'][=* -]*[A-Z][a-z][^(){};&|>`=\n]*  # a message for people
+    )?\ *(?:\n|\Z)"""
 )
-"""Matches a message of a build script, or a line that has lost its only setting."""
 
 
 def with_unread_changes(
@@ -57,10 +67,15 @@ def with_unread_changes(
         return [*found]
     doubts = [one for one in found if one.mark is Mark.UNKNOWN] or [*_undecided(after)][:1]
     old_inventory, new_inventory = _Inventory.of(old), _Inventory.of(new)
-    if not old_inventory.differs_only_harmlessly(new_inventory):
-        skipped = _skipped_commands(new_inventory.lookups - old_inventory.lookups)
-        unread = chain(skipped, _unread_lines(old, new, new_inventory))
-        return [*certain, *(doubts or islice(unread, 1))]
+    if (files := old_inventory.significant_changes(new_inventory)) is not None:
+        if doubts:
+            return [*certain, *(_blaming(doubt, files, new) for doubt in doubts)]
+        unread = chain(
+            _unread_files(files, new),
+            _unread_lines(old, new, new_inventory),
+            _skipped_parts(old_inventory.lookups, new_inventory.lookups, new),
+        )
+        return [*certain, *islice(unread, 1)]
     if doubts:
         text = "Only passwords or harmless settings have changed, but the cluster is still UNKNOWN."
         certain.append(Regression(Mark.WARNING, "", "still unknown", text, Place(new.source)))
@@ -98,13 +113,36 @@ def _unread_notes(loaded: Loaded[Any]) -> list[Note]:
     return [note for note in loaded.notes if note.id in types and types[note.id].reports_unread]
 
 
-def _skipped_commands(added: Iterable[Lookup]) -> Iterator[Regression]:
-    for place in (lookup.place for lookup in added if lookup.outcome == "skipped"):
-        text = (
-            f"quorate does not know the command at {place.relative()}. If it leaves the cluster "
-            "alone, move it to another script; otherwise check an export of the cluster."
-        )
-        yield replace(_unknown(text, place), kind="command")
+def _blaming(doubt: Regression, files: Sequence[Path], new: Loaded[Any]) -> Regression:
+    names = some([str(Place.of(file).relative()) for file in files or [Path(new.source)]])
+    return replace(doubt, text=f"{doubt.text} The change to {names} is not known to be harmless.")
+
+
+def _unread_files(changed: Sequence[Path], new: Loaded[Any]) -> Iterator[Regression]:
+    """Yield the files that no reader follows, but that the cluster uses or is started by."""
+    named = named_by(new)
+    for file in sorted({*changed} - new.files_read):
+        is_drbd = file.suffix == ".res"
+        is_used = file in named and (is_script(file) or has_cluster_word(file) or is_drbd)
+        if is_used or (is_script(file) and _STARTS_MEMBER.search(text_of(file))):
+            yield _not_understood(Place.of(file))
+
+
+def _skipped_parts(
+    old: Counter[Lookup], new: Counter[Lookup], cluster: Loaded[Any]
+) -> Iterator[Regression]:
+    yield from (_not_understood(s.place) for s in new if s.outcome == "skipped" and s not in old)
+    for place in (s.place for s in old if s.outcome == "skipped" and s not in new):
+        text = f"The change removes {place.relative()}, whose effect quorate does not know."
+        yield Regression(Mark.WARNING, "", "removed unread part", text, Place(cluster.source))
+
+
+def _not_understood(place: Place) -> Regression:
+    text = (
+        f"quorate does not know what the change at {place.relative()} does. Keep it out of the "
+        "cluster's files, check an export instead, or review it and override this check."
+    )
+    return replace(_unknown(text, place), kind="unread part")
 
 
 def _unread_lines(
@@ -122,7 +160,7 @@ def _unread_lines(
             text = f"The change has more than {MOST_READINGS} edits, and {notes[0].text}."
             yield _unknown(text, Place(new.source))
         with without(hunk, new) as undone:
-            if undone is None or _Inventory.of(undone).differs_only_harmlessly(inventory):
+            if undone is None or _Inventory.of(undone).significant_changes(inventory) is None:
                 continue
             is_noted = not hunk.is_deletion and (hunk.place.source, hunk.place.line) in noted_lines
             is_read = modelled(undone) != modelled(new) and not is_noted
@@ -140,6 +178,7 @@ class _Inventory:
     """The `contents` of a cluster's files, and the settings that its reader has looked up."""
 
     reading: object
+    files: Mapping[Path | str, Path]
     contents: Mapping[Path | str, object]
     lookups: Counter[Lookup]
 
@@ -151,17 +190,20 @@ class _Inventory:
             except InputError:
                 lookups.clear()  # Only a search can read this cluster, so nothing is harmless.
         files = loaded.files_read or frozenset(Path(os.path.normpath(path)) for path in paths)
-        return cls(reading(loaded), cluster_contents(replace(loaded, files_read=files)), lookups)
+        loaded = replace(loaded, files_read=files)
+        return cls(reading(loaded), files_of(loaded), cluster_contents(loaded), lookups)
 
-    def differs_only_harmlessly(self, other: "_Inventory") -> bool:
-        if self.reading != other.reading:
-            return False
+    def significant_changes(self, other: "_Inventory") -> list[Path] | None:
+        """Return None if only harmless things differ, or else the `other` files that do."""
         nested = [one for one in self.lookups if one.value == NESTED_VALUE]
         changed = [*(self.lookups - other.lookups), *(other.lookups - self.lookups), *nested]
         # A key may be harmless in one section, and matter in another.
         other_keys = {one.key for one in changed if one.outcome != "harmless"}
         harmless = [one for one in changed if one.key not in other_keys]
-        return self._rest(harmless) == other._rest(harmless)
+        old, new = self._rest(harmless), other._rest(harmless)
+        if (self.reading, old) == (other.reading, new):
+            return None
+        return [file for key, file in other.files.items() if old.get(key) != new.get(key)]
 
     def _rest(self, harmless: Sequence[Lookup]) -> Mapping[Path | str, object]:
         """Return the contents without the `harmless` settings, and with a number for each password.

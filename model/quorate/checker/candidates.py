@@ -11,18 +11,19 @@ from pathlib import Path
 _WORDS = b"""
     corosync totem nodelist quorum nodeid
     pacemaker stonith primitive <cib cib. cib-bootstrap crm pcs ha-cluster
-    pve proxmox ha-manager lrm storage.cfg resources.cfg health_
-    get-cluster new-cluster nodeweight ownergroup ownernodes subnetdelay subnetthreshold
-    clusterfunctionallevel
+    pve proxmox ha-manager lrm storage.cfg resources.cfg health_ ceph
+    get-cluster new-cluster set-cluster add-cluster remove-cluster nodeweight ownergroup ownernodes
+    subnetdelay subnetthreshold clusterfunctionallevel
     etcd :2379 :2380 peerurls initial-cluster initial-advertise listen-client-urls force-new-cluster
     "endpoint":
     patroni spilo postgres percona stackgres restapi: bootstrap: member: "member": loop_wait
     retry_timeout maximum_lag_on_failover synchronous_ failsafe_mode use_pg_rewind pg_settings
-    nofailover fsync kubegres pgcluster
+    nofailover :8008 fsync kubegres pgcluster
     redis valkey sentinel link-pending-commands replicaof slaveof appendonly min-replicas min-slaves
-    services: kube_control_plane pigsty pg_seq
+    services: --replicas kube_control_plane pigsty pg_seq
 """.split()
 """Every file by which a family finds a cluster has one of these, unless its name is telling."""
+_WORDS += [b"qm set", b"pct set"]
 _TELLING_NAME = re.compile(
     r"[^.]*|.*\.(?:txt|log|out|conf|cfg|env|ini|service|crm|toml|zip|ps1)|.*(?:cib|status|health).*"
     r"|kustomization\.ya?ml"

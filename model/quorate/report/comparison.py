@@ -241,6 +241,8 @@ class CompareReport(Comparison):
         parts = parts or ["there was no cluster to compare"]
         if baselines := sum(change.is_baseline for change in self.clusters):
             parts[-1] += f" ({number_of(baselines, 'baseline')} among them)"
+        if unlisted := sum(one.mark is Mark.UNKNOWN for one in self.coverage):
+            parts.insert(0, f"{number_of(unlisted, 'path')} missing from quorate.toml")
         if warnings := sum(finding.mark is Mark.WARNING for finding in findings):
             parts.append(number_of(warnings, "warning"))
         caveats: dict[str, list[str]] = {}

@@ -7,6 +7,7 @@ from typing import TypeAlias
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
 from quorate.families.deployment.records import readable
+from quorate.families.deployment.relevance import TOOLS
 from quorate.families.deployment.storage import is_in_memory
 from quorate.families.deployment.value_types import COUNT, FLAG, POSITIVE
 from quorate.families.deployment.values import Value, has_placeholder
@@ -14,6 +15,7 @@ from quorate.families.kit.settings import (
     NESTED_VALUE,
     Cause,
     Condition,
+    Lookup,
     SettingsTable,
     Unmodelled,
     unmodelled,
@@ -96,6 +98,21 @@ class Doubts:
 
     def condition(self, claims: Claims, what: str, *, is_prescribed: bool = False) -> None:
         self._conditions.append(Condition(readable(what), claims, is_prescribed=is_prescribed))
+
+    def pass_over(self, part: Value) -> None:
+        """Record a part that a condition assumes to be harmless, so that `compare` watches it."""
+        if isinstance(part.data, dict | list):
+            for child in part.data.values() if isinstance(part.data, dict) else part.data:
+                self.pass_over(child)
+        elif part:
+            Lookup("", part.text, "skipped", part.place).record()
+
+    def pass_over_containers(self, containers: Iterable[Value]) -> None:
+        for container in containers:
+            if not TOOLS.search(container["image"].text):
+                self.pass_over(container["image"])
+            for key in ("command", "args"):
+                self.pass_over(container[key])
 
     def guess(self, what: str) -> None:
         """Record an assumption about missing settings, on which all verdicts depend."""

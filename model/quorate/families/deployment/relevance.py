@@ -119,9 +119,16 @@ def is_document(path: Path) -> bool:
     return bool(_DOCUMENT.fullmatch(path.name.lower()))
 
 
+def is_inert(path: Path) -> bool:
+    """Whether the file is a document, a key, data or a part of an application."""
+    return is_document(path) or bool(_OTHER.fullmatch(path.name.lower()))
+
+
 def configures_other_program(path: Path) -> bool:
     """Whether the file has the settings of a proxy or a monitoring tool."""
     name = path.name.lower()
+    if _CLIENT.search(text_of(path)) and CHANGES_SETTINGS.search(text_of(path)):
+        return False
     if TOOLS.fullmatch(name.partition(".")[0]):
         return path.suffix in {".cfg", ".conf", ".ini", ".yml", ".yaml", ".json"}
     return bool(_PROXY_FILE.fullmatch(name) and _PROXY_TEXT.search(text_of(path)))
@@ -141,7 +148,7 @@ def is_unrelated(path: Path) -> bool:
         return False
     if _CODE.fullmatch(name):
         return not may_change_deployment(path, ())
-    if is_document(path) or _OTHER.fullmatch(name):
+    if is_inert(path):
         return True
     if TOOLS.search(name):
         # A notify script of keepalived can promote a server.

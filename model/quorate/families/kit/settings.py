@@ -138,7 +138,7 @@ class Default:
 class Lookup:
     """A setting or command that a reader has met.
 
-    The reader assumes without a note that a `skipped` command leaves the cluster alone.
+    The reader does not understand a `skipped` part, and assumes that it leaves the cluster alone.
     """
 
     name: str

@@ -32,7 +32,7 @@ class BuiltImage:
         self.environment: dict[str, Value] = {}
         self.entrypoint: Sequence[Value] = ()
         self.command: Sequence[Value] = ()
-        self.unclear_steps: list[Place] = []
+        self.unclear_steps: list[Value] = []
         """The steps that may change the project's files in ways that quorate cannot follow."""
         self._shell_image = base
         self._arguments: dict[str, Value] = {}
@@ -61,7 +61,7 @@ class BuiltImage:
             startup.follow(_command(rest))
             self.files.written |= startup.files.written
             if (startup.doubts or startup.launches) and self.files.paths():
-                self.unclear_steps.append(rest.place)
+                self.unclear_steps.append(rest)
         elif name == "SHELL":
             self._shell_image = ""
         elif name == "ENTRYPOINT":
@@ -74,7 +74,7 @@ class BuiltImage:
         is_local = not any(word.startswith("--from") for word in words)
         path = self.files.absolute(target)
         if not is_local and any(map(Mount(path, None).covers, self.files.paths())):
-            self.unclear_steps.append(place)
+            self.unclear_steps.append(Value(" ".join(words), place))
         for source in (own for pattern in sources for own in _matches(context, pattern)):
             inner = posixpath.join(path, source.name)
             if os.path.isdir(source):

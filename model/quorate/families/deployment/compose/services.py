@@ -64,6 +64,7 @@ SETTINGS = SettingsTable[Claims](
 _PORTS = re.compile(r"(?:(.*):)?([0-9]{1,5})(?:-([0-9]{1,5}))?:([0-9]{1,5})(-[0-9]+)?(?:/tcp)?")
 _CHANGING_CHECK = r"(?i)config set|replicaof|slaveof|sentinel (?:set|remove|reset)|edit-config"
 _MOST_PORTS = 20
+_INSTALLS = re.compile(r"(?:apt(?:-get)?|apk|dnf|yum|pip3?) ")
 _OFFICIAL_IMAGES = {"consul", "zookeeper"}
 _CLIENT_LIBRARY = re.compile(r"(?<=patroni)\[[\w, -]*\]|python3?-etcd")
 
@@ -95,7 +96,7 @@ class Service:
         self.container = with_demo_profile(plain, image, reading)
         # The condition of the demo's profile covers the whole build.
         is_demo = self.container is not plain
-        self._has_unclear_steps = bool(image.unclear_steps) and not is_demo
+        self._unclear_steps = [] if is_demo else image.unclear_steps
         if self._is_build_assumed and not is_demo:
             tag = named([settings["image"].text])
             reading.condition(ALL, f"the image {tag} is built from the Dockerfile here")
@@ -238,7 +239,11 @@ class Service:
         reading.look_up(SETTINGS, in_memory, erases_data=True)
         for entry in self._missing:
             reading.missing(ALL, entry.place, f"this env_file is missing; add it, or {RESOLVED}")
-        if self._has_unclear_steps:
+        for step in self._unclear_steps:
+            for command in map(str.strip, re.split("&&|;", step.text)):
+                if not _INSTALLS.match(command):
+                    reading.pass_over(Value(command, step.place))
+        if self._unclear_steps:
             reading.condition(ALL, "the Dockerfile's other commands change no settings")
         test = settings["healthcheck.test"]
         if re.search(_CHANGING_CHECK, " ".join(word.text for word in test.items)):

@@ -112,6 +112,7 @@ def _check_custom_conf(
 def _assume_harmless(reading: Reading, included: str) -> None:
     what = f"{named([included])}, which PostgreSQL includes, does not change how it commits"
     reading.condition(WRITES, f"{what} (add it, or use quorate export-script patroni)")
+    reading.pass_over(Value(included, reading.place))
 
 
 def _check_state(reading: Reading, state: Value, dynamic: Dynamic) -> None:

@@ -257,7 +257,8 @@ def _in_file(
         elif included := find(directive[0].text):
             yield from _in_file(included, find, reading, depth + 1)
         else:
-            reading.missing(ALL, line.place, "an included file is missing; put it beside this one")
+            reason = "an included file is missing; put it beside this one, or mount it"
+            reading.missing(ALL, line.place, reason)
 
 
 def _with_acl_file(

@@ -121,6 +121,7 @@ def expand(resource: Object, objects: Objects, reading: Reading) -> Iterator[Obj
         reading.check_values(INSTANCE_SET, own.leaves())
         if own["containers"].items:
             reading.condition(ALL, "the sidecars do not reconfigure Patroni")
+            reading.pass_over_containers(own["containers"].items)
         name, replicas = own["name"].text or f"{index:02}", own["replicas"].number(1)
         for volume in (own[f"{kind}VolumeClaimSpec.volumeName"] for kind in ("data", "wal")):
             if volume.text and replicas > 1:

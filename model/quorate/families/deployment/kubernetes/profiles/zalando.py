@@ -144,6 +144,7 @@ def expand(resource: Object, objects: Objects, reading: Reading) -> Iterator[Obj
     extras = [spec[key] for key in ("sidecars", "initContainers", "init_containers")]
     if any(own.data for own in (*extras, options["sidecars"], options["sidecar_docker_images"])):
         reading.condition(ALL, "the sidecars and init containers do not reconfigure Patroni")
+        reading.pass_over_containers(one for own in extras for one in own.items)
     for volume in spec["additionalVolumes"].items:
         path = volume["mountPath"].text.rstrip("/")
         if path.startswith((_DATA, "/scripts", "/launch.sh", "/run/postgres.yml")):

@@ -33,8 +33,14 @@ _PREPARES_HOST = re.compile(
     r"set|export|cd|pwd|true|exit|sleep|date|logger|hostname|mkdir|touch|cp|scp|mv|rm|ln|tee|sed"
     r"|systemctl|service|firewall-cmd|(?:ch)?passwd|(?:user|group)(?:add|mod)|restorecon|chcon"
     r"|setsebool|semanage|mkfs(?:\.\w+)?|u?mount|(?:pv|vg|lv)(?:create|change|s)|ping|curl|wget"
+    r"|timedatectl|localectl|chronyc|journalctl|logrotate|subscription-manager|tar|df|lsblk|uname"
 )
 """Such a command matters only if it names a service or a file of the cluster."""
+_MAY_INTERFERE = re.compile(
+    r"^(?:firewall-cmd|yum|dnf|zypper|apt\S*) .*\b(?:remove|erase|purge)\b|/etc/fstab"
+    # systemd must not start a service that the cluster manages.
+    r"|^systemctl enable (?!.*(?:pcsd|pacemaker|corosync|sbd|chrony|firewalld|ssh|iscsi|multipath))"
+)
 _RUNS_OTHER_CODE = re.compile(
     rf"source|\.|eval|alias|.*\.sh|.*{UNKNOWN}.*|\W?(?:\.{{3}}|\u2026)\W?"
 )
@@ -252,6 +258,7 @@ class _Reader:
         text = " ".join([program, *arguments, command.stdin or ""])
         is_script = f"./{program}" in command.words
         is_saved = program in {"echo", "printf"} and bool(paths)
+        is_routine = _HARMLESS.fullmatch(program) or _PREPARES_HOST.fullmatch(program)
         if is_script or _RUNS_OTHER_CODE.fullmatch(program):
             build.unread.append(("quorum", place, "may run code that is not in this file"))
         elif program in {*KEYWORDS, "op", "meta", "params"} or re.match(r"--|[\w-]+=", program):
@@ -261,7 +268,7 @@ class _Reader:
             text,
         ):
             build.unread.append(("quorum", place, str(Unread())))
-        elif not (_HARMLESS.fullmatch(program) or _PREPARES_HOST.fullmatch(program)):
+        elif not is_routine or _MAY_INTERFERE.search(f"{text} {command.output}"):
             Lookup(program, text, "skipped", place).record()
 
 
