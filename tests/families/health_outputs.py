@@ -391,7 +391,7 @@ node 2: b
 primitive power stonith:fence_xvm params pcmk_host_list="a b"
 primitive web apache
 primitive data ocf:linbit:drbd
-clone data-clone data meta promotable=true
+clone data-clone data meta promotable=true notify=true
 primitive mount Filesystem
 colocation near inf: mount data-clone:Promoted
 property cib-bootstrap-options: cluster-name=lab

@@ -49,6 +49,7 @@ SILENT_QDEVICE = (
 COROSYNC = {
     (CONDITION, CRASH): {
         "needs-corosync-2": TRIO.sub("knet", "udpu\nrrp_mode: passive"),
+        "short-consensus": TRIO.sub("version: 2", "version: 2\nconsensus: 2000"),
         "log-not-read": RUNNING.add("status.txt", "root@node1:~# dmesg\nText"),
         "disabled-at-boot": RUNNING.add(
             "status.txt", "root@node1:~# systemctl is-enabled corosync-qdevice\ndisabled"
@@ -63,6 +64,7 @@ COROSYNC = {
             "ring0_addr: host1", "ring0_addr: 127.0.1.1"
         ),
         "incomplete-conf": TRIO.sub(r"totem \{[^}]*\}"),
+        "unstable-ring": TRIO.sub("version: 2", "version: 2\nhold: 9000"),
         "slow-qdevice": QDEVICE.sub("model: net", "model: net\ntimeout: 60000"),
         "not-quorate": RUNNING.sub("Yes", "No").sub(" Quorate"),
         "qdevice-silent": SILENT_QDEVICE,
@@ -161,6 +163,11 @@ PACEMAKER = {
         "short-fencing-timeout": HANA.sub("stonith-timeout=150s", "stonith-timeout=35s").sub(
             "hana1:15s", "hana1:5s"
         ),
+    },
+    (NO_PROOF, "comes-back-after-crash of drbd-clone"): {"needs-notify": DRBD.sub(" notify=true")},
+    (CONDITION, "comes-back-after-crash of database-clone"): {
+        "no-notify": HANA.sub("suse:SAPHana ", "heartbeat:mysql "),
+        "extreme-time": HANA.sub("stonith-enabled=true", "transition-delay=1h"),
     },
     (CONDITION, "comes-back-after-crash of web"): {
         "pcs-config-only": fixture("../families/pacemaker/testdata/shop.pcs-0.12.txt"),

@@ -64,7 +64,7 @@ MOUNT = (
     primitive("app", "ocf:heartbeat:Filesystem", device="/dev/drbd0", directory="/a", fstype="xfs"),
     '<clone id="mirror">'
     + primitive("drbd", "ocf:linbit:drbd", drbd_resource="r0")
-    + pairs("meta_attributes", "mirror", {"promotable": "true"})
+    + pairs("meta_attributes", "mirror", {"promotable": "true", "notify": "true"})
     + "</clone>",
 )
 WITHOUT_ROLES = """<rsc_colocation id="near" rsc="app" with-rsc="mirror" score="INFINITY"/>

@@ -15,7 +15,7 @@ import yaml
 from quorate.analysis.damaged_files import entries_of
 from quorate.analysis.found import Found, nodes_of
 from quorate.analysis.loading import PROJECT_FILE
-from quorate.checker.candidates import has_cluster_word, is_candidate
+from quorate.checker.candidates import TOOLS, has_cluster_word, is_candidate
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
 from quorate.checker.files import MOST_EXPORTED_BYTES, exported_text, read_bytes
@@ -32,7 +32,6 @@ from quorate.families.deployment.recognition import (
 )
 from quorate.families.deployment.relevance import (
     CHANGES_SETTINGS,
-    TOOLS,
     configures_other_program,
     is_document,
     is_inert,

@@ -111,10 +111,9 @@ def _lost_start_orders(pair: RevisionPair) -> Iterator[Regression]:
     import networkx as nx  # noqa: PLC0415 - It is slow to import.
 
     old_graph, new_graph = (nx.from_dict_of_lists({**o}, nx.DiGraph) for o in (old, new))
-    if len(old) == len(new):
-        # A step that takes the position of a removed one has been renamed.
-        renamed = {a: b for a, b in zip(old, new, strict=True) if a not in new and b not in old}
-        old_graph = nx.relabel_nodes(old_graph, renamed)
+    gone, added = old.keys() - new.keys(), new.keys() - old.keys()
+    if len(gone) == len(added) == 1:  # A resource was renamed or replaced.
+        old_graph = nx.relabel_nodes(old_graph, {gone.pop(): added.pop()})
     # No order within a cycle was proved, and a refuted order may have to be reversed.
     for cycle in [*nx.strongly_connected_components(old_graph)]:
         old_graph.remove_edges_from([*old_graph.subgraph(cycle).edges])

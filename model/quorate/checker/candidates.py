@@ -37,6 +37,13 @@ _UNRELATED_NAME = re.compile(
     r"|dll|so|crt|key|pem)"
 )
 """Source code, media and keys are never opened."""
+TOOLS = re.compile(
+    "prometheus|alertmanager|grafana|exporter|loki|promtail|telegraf|cadvisor|jaeger|zabbix|"
+    "vmalert|vmagent|thanos|mimir|opentelemetry|netdata|"
+    "victoria-?metrics|pmm-|pgwatch|haproxy|pgbouncer|pgcat|nginx|traefik|envoy|caddy|keepalived|"
+    r"vip-manager|\bconfd\b|pgadmin|adminer|redis-?insight|redis-commander|etcdkeeper|portainer"
+)
+"""Matches the names of monitoring tools, proxies and user interfaces."""
 _LOOKED_AT = 16 * 1024 * 1024
 """A database may be the last object in the longest Kubernetes manifest that can be read."""
 

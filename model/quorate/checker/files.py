@@ -114,9 +114,13 @@ def read_bytes(path: pathlib.Path, most: int = MOST_BYTES) -> bytes:
     """The bytes of any file. Raises `InputError` if it cannot be read or has more than `most`."""
     content = first_bytes(path, most + 1)
     refuse_long(content, most, shown(path))
+    record_read(path)
+    return content
+
+
+def record_read(path: pathlib.Path) -> None:
     for paths in _RECORDERS.get():
         paths.add(path)
-    return content
 
 
 _RECORDERS: ContextVar[tuple[set[pathlib.Path], ...]] = ContextVar("recorders", default=())

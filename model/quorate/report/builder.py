@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation, Topic
+from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
 from quorate.checker.family import Family, Loaded, Waiver
 from quorate.checker.fault_scope import FaultScope, quoted
@@ -19,6 +20,7 @@ from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code
 from quorate.checker.single_faults import fault_in, restricted
 from quorate.errors import NOT_AS_EXPECTED, STANDARD_INPUT, UNDECIDED, Place
+from quorate.report.boundary import OUT_OF_SCOPE, unread_files
 from quorate.report.excerpts import Vocabulary
 from quorate.report.findings import Finding, Report, tally
 from quorate.report.text import specs
@@ -102,6 +104,8 @@ class ReportBuilder:
             scope=[*self._scope()],
             caveat=family.caveat,
         )
+        if not report.exit_code:
+            report = replace(report, scope=[*report.scope, *self._boundary()])
         if self.estimate:
             report = self._with_estimate(report, self.estimate)
         parts = [] if self.complete or report.exit_code else [*self._harmless_refutations()]
@@ -177,6 +181,12 @@ class ReportBuilder:
         if self.loaded.supplement:
             yield escaped(f"Settings file: {Place(self.loaded.supplement).relative()}")
         yield from state_sentences(self.loaded)
+
+    def _boundary(self) -> Iterator[str]:
+        if self.loaded.family is not CLAIM_FILES:
+            yield OUT_OF_SCOPE
+            if unread := unread_files(self.loaded):
+                yield escaped(f"Not read: {some(unread)}.")
 
     def _conditions(self) -> dict[str, str]:
         proofs = (result for result in self._counted if not self._is_void(result))

@@ -29,7 +29,7 @@ def test_an_edited_file_is_the_proved_cluster_and_has_no_new_warning(tmp_path):
         ("transport: udpu\nrrp_mode: passive", (0, 1), {"needs-corosync-2"}),
         ("transport: udpu\nsecauth: on", (0,), {"needs-corosync-2"}),
         ("transport: udpu\nsecauth: on\nlink_mode: passive", (0,), {"rejected-config"}),
-        ("consensus: 6", (0,), {"rejected-config"}),
+        ("consensus: 6", (0,), {"rejected-config", "short-consensus"}),
     ],
 )
 def test_a_rejected_file_is_not_proved(tmp_path, totem, links, ids):

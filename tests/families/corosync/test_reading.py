@@ -206,7 +206,8 @@ def test_a_wrong_supplement_is_refused_at_its_line(tmp_path, supplement, reason)
 
 def test_mistakes_in_toml_know_every_array_of_tables():
     tables = {k.path.replace("[]", "") for k in KEYS if k.shape is Shape.TABLES}
-    assert tables | SCHEMA["properties"].keys() - {"exclude"} == ARRAYS_OF_TABLES
+    of_project = SCHEMA["properties"].keys() - {"exclude", "allow_unlisted"}
+    assert tables | of_project == ARRAYS_OF_TABLES
 
 
 @pytest.mark.slow

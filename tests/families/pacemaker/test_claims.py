@@ -40,7 +40,7 @@ DISK = "primitive sbd stonith:fence_sbd"
 MOUNT = (
     "primitive app Filesystem params device=/dev/drbd0 directory=/srv fstype=xfs",
     "primitive drbd ocf:linbit:drbd params drbd_resource=r0",
-    "clone mirror drbd meta promotable=true",
+    "clone mirror drbd meta promotable=true notify=true",
 )
 WITH_PROMOTED = "colocation near inf: app mirror:Promoted"
 AFTER_PROMOTION = "order after Mandatory: mirror:promote app:start"

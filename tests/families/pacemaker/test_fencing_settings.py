@@ -106,6 +106,6 @@ def test_every_option_in_the_usage_text_of_sbd_is_known() -> None:
 
 
 def test_the_values_of_credentials_are_not_read() -> None:
-    secret = re.compile("pass|secret|token|community|apikey|access_key|_kg|login|user|ssh_options")
+    secret = re.compile("pass|secret|token|community|apikey|access_key|_kg|login$|user|ssh_options")
     assert [name for name in PARAMETERS_READ if secret.search(name)] == []
     assert {"ip", "plug", "pcmk_host_map", "delay", "action"} <= PARAMETERS_READ

@@ -16,7 +16,7 @@ KDUMP = "primitive dump stonith:fence_kdump params pcmk_host_list=n1,n2 pcmk_reb
 DISK = "primitive disk stonith:external/sbd\nproperty have-watchdog=true stonith-timeout=90"
 HEADER = "SBD_DEVICE=/dev/sdb\nTimeout (watchdog) : 15\nTimeout (msgwait)  : 30\n"
 VOLUME = "primitive fs Filesystem params device=/dev/sdc directory=/srv fstype=xfs"
-PROMOTABLE = "\nclone copies db meta promotable=true"
+PROMOTABLE = "\nclone copies db meta promotable=true notify=true"
 DRBD = f"primitive db ocf:linbit:drbd params drbd_resource=r0{PROMOTABLE}"
 ON_DRBD = f"""{DRBD}
 {VOLUME.replace("sdc", "drbd0")}

@@ -148,7 +148,7 @@ def test_a_reset_may_come_after_the_takeover(load, watchdog, runs):
 
 MIRROR = (
     "primitive drbd ocf:linbit:drbd params drbd_resource=r0",
-    "clone mirror drbd meta promotable=true",
+    "clone mirror drbd meta promotable=true notify=true",
     "primitive fs Filesystem params device=/dev/drbd0 directory=/srv fstype=xfs",
     DB,
     "order later Mandatory: fs db",

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, Self
 
+from quorate.errors import Place
 from quorate.families.kit import cluster as kit
 from quorate.families.kit.cluster import MOST_FAULTS, MOST_NODES, FaultSupport, Host, Witness
 from quorate.families.kit.machines import same_machine
@@ -85,6 +86,10 @@ class Cluster(kit.Cluster):
     """The shortest effective token that fits the other timers in the file."""
     tuned_timers: tuple[str, ...] = field(default=(), compare=False, repr=False, kw_only=True)
     """The further settings that can make corosync lose a node sooner, or regain it later."""
+    minor_timers: tuple[Mapping[str, tuple[int, Place]], ...] = field(
+        default=(), compare=False, repr=False, kw_only=True
+    )
+    """The timers that only have to fit the token: those of the file, then those of each link."""
     consensus_ms: int = field(default=0, compare=False)
     token_coefficient_ms: int = field(default=0, compare=False, kw_only=True)
     transport: str = field(default="knet", compare=False, kw_only=True)

@@ -50,6 +50,21 @@ NOTES = {
         Conditional(EVERY_PROPERTY, "the nodes run corosync 2"),
         "Change the setting that the note names before you upgrade to corosync 3.",
     ),
+    "short-consensus": NoteType(
+        "`consensus` is below its documented minimum of 1.2 x `token`.",
+        Conditional(FAILOVER, "all surviving nodes answer before consensus expires"),
+        "Remove `consensus`, or raise it.",
+    ),
+    "slow-link-detection": NoteType(
+        "knet notices a dead link only after the token has expired.",
+        NoEffect("each property names the network faults that it covers, whatever causes them"),
+        "Remove `knet_ping_timeout` and `knet_ping_interval`.",
+    ),
+    "unstable-ring": NoteType(
+        "corosync waits longer between two messages than the timeout for those messages allows.",
+        Undecided(FAILOVER, "the membership is stable with these timers"),
+        "Remove the timer that the message names.",
+    ),
     "slow-qdevice": NoteType(
         "corosync stops waiting for the QDevice before qnetd notices a crashed node.",
         Undecided(FAILOVER, "qnetd notices a crash before sync_timeout ends"),

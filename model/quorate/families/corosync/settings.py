@@ -69,6 +69,13 @@ SETTINGS = SettingsTable[Literal["all"]](
         Entry("totem.crypto_hash", Modelled("S5", choice("none md5 sha1 sha256 sha384 sha512"))),
         Entry("totem.crypto_cipher", Modelled("S5", CIPHER)),
         Entry(within("totem", "join token_retransmit"), Modelled("S5", _TIME)),
+        Entry(within("totem", "hold send_join"), Modelled("T8", _TIME)),
+        Entry("totem.heartbeat_failures_allowed", Modelled("T5", number(example=3))),
+        Entry(
+            within("totem.interface", "knet_ping_interval knet_ping_timeout knet_pong_count"),
+            Modelled("T7", number(example=200)),
+            since=(3,),
+        ),
         Entry("totem.token_retransmits_before_loss_const", Modelled("S5", number(example=10))),
         Entry("totem.interface.linknumber", Modelled("S5", number(255, example=0)), since=(3,)),
         Entry(
@@ -91,9 +98,9 @@ SETTINGS = SettingsTable[Literal["all"]](
         Entry(
             within(
                 "totem",
-                "send_join merge downcheck fail_recv_const seqno_unchanged_const window_size "
-                "heartbeat_failures_allowed max_network_delay max_messages miss_count_const "
-                "cancel_token_hold_on_retransmit threads hold",
+                "merge downcheck fail_recv_const seqno_unchanged_const window_size "
+                "max_network_delay max_messages miss_count_const "
+                "cancel_token_hold_on_retransmit threads",
             ),
             _PACE,
         ),
@@ -104,8 +111,7 @@ SETTINGS = SettingsTable[Literal["all"]](
                 "totem",
                 "crypto_model knet_compression_model knet_compression_threshold "
                 "knet_compression_level knet_pmtud_interval interface.knet_link_priority "
-                "interface.knet_ping_interval interface.knet_ping_timeout "
-                "interface.knet_ping_precision interface.knet_pong_count interface.knet_transport",
+                "interface.knet_ping_precision interface.knet_transport",
             ),
             _OWN_NETWORK,
             since=(3,),

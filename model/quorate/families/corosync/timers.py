@@ -1,10 +1,16 @@
 """The timers of corosync that must fit together."""
 
 from collections.abc import Iterator
+from itertools import product
 
 from quorate.families.corosync.config import Cluster
 from quorate.families.corosync.settings import default
 from quorate.families.kit.timers import Duration, Inequality, Timer, TimerRule
+
+MINOR_TIMERS = {
+    *("hold", "token_retransmit", "send_join"),
+    *("knet_ping_interval", "knet_ping_timeout"),
+}
 
 
 def after_membership(cluster: Cluster, *waits: tuple[str, float]) -> Duration:
@@ -25,7 +31,59 @@ def _qnetd_notices_crash(cluster: Cluster) -> Iterator[Inequality]:
         )
 
 
+def _consensus_outlasts_token(cluster: Cluster) -> Iterator[Inequality]:
+    """The vendors' guides derive consensus from the token without its coefficient."""
+    if cluster.nodes[2:] and (place := cluster.places.get("totem.consensus")):
+        token = cluster.base_token_ms
+        least = Duration("1.2 x token", token * 6 // 5 / 1000, f"1.2 x {token / 1000:g}")
+        consensus = Duration("consensus", cluster.consensus_ms / 1000)
+        yield Inequality(least, consensus, place, may_be_equal=True)
+
+
+def _below(cluster: Cluster, keys: str, limit: str, limit_ms: int) -> Iterator[Inequality]:
+    for timers, key in product(cluster.minor_timers, keys.split()):
+        if key in timers:
+            time, place = timers[key]
+            yield Inequality(Duration(key, time / 1000), Duration(limit, limit_ms / 1000), place)
+
+
+def _link_fails_over_in_time(cluster: Cluster) -> Iterator[Inequality]:
+    if cluster.transport == "knet" and cluster.link_count > 1:
+        yield from _below(cluster, "knet_ping_timeout", "the effective token", cluster.token_ms)
+
+
+def _ring_is_stable(cluster: Cluster) -> Iterator[Inequality]:
+    yield from _below(cluster, "hold token_retransmit", "the effective token", cluster.token_ms)
+    yield from _below(cluster, "send_join", "consensus", cluster.consensus_ms)
+    for link in cluster.minor_timers[1:] if cluster.transport == "knet" else ():
+        timeout, _ = link.get("knet_ping_timeout", (cluster.token_ms // 2, None))
+        if "knet_ping_interval" in link:
+            interval, place = link["knet_ping_interval"]
+            shorter = Duration("knet_ping_interval", interval / 1000)
+            yield Inequality(shorter, Duration("knet_ping_timeout", timeout / 1000), place)
+
+
 TIMERS = (
+    TimerRule(
+        id="short-consensus",
+        inequalities=_consensus_outlasts_token,
+        consequence="a healthy node can be left out of a new membership; remove consensus, so "
+        "that corosync derives it",
+        source="docs/sources/corosync.md, rule T6",
+    ),
+    TimerRule(
+        id="slow-link-detection",
+        inequalities=_link_fails_over_in_time,
+        consequence="the token can be lost before corosync switches to another link; remove "
+        "knet_ping_timeout and knet_ping_interval",
+        source="docs/sources/corosync.md, rule T7",
+    ),
+    TimerRule(
+        id="unstable-ring",
+        inequalities=_ring_is_stable,
+        consequence="the membership can break up without any fault; restore the defaults",
+        source="docs/sources/corosync.md, rule T8",
+    ),
     TimerRule(
         id="slow-qdevice",
         inequalities=_qnetd_notices_crash,

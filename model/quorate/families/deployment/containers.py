@@ -5,6 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
 
+from quorate.checker.candidates import TOOLS
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.deployment.export import SetAtStartupError, Via, export_command
@@ -19,7 +20,7 @@ from quorate.families.deployment.records import (
     Volume,
     volume_at,
 )
-from quorate.families.deployment.relevance import CHANGES_SETTINGS, TOOLS
+from quorate.families.deployment.relevance import CHANGES_SETTINGS
 from quorate.families.deployment.startup import Launch, Startup
 from quorate.families.deployment.values import Value
 from quorate.families.kit.runs import named

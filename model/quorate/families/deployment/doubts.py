@@ -4,10 +4,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import TypeAlias
 
+from quorate.checker.candidates import TOOLS
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
 from quorate.families.deployment.records import readable
-from quorate.families.deployment.relevance import TOOLS
 from quorate.families.deployment.storage import is_in_memory
 from quorate.families.deployment.value_types import COUNT, FLAG, POSITIVE
 from quorate.families.deployment.values import Value, has_placeholder

@@ -5,19 +5,12 @@ import re
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
+from quorate.checker.candidates import TOOLS
 from quorate.checker.files import beginning, first_bytes, once_per_text
 from quorate.families.deployment.recognition import MOST_BYTES, text_of
 from quorate.families.kit.empty_files import is_failed_output
 
 _SKIMMED, _MENTIONS = 16 * 1024, 3
-
-TOOLS = re.compile(
-    "prometheus|alertmanager|grafana|exporter|loki|promtail|telegraf|cadvisor|jaeger|zabbix|"
-    "vmalert|vmagent|thanos|mimir|opentelemetry|netdata|"
-    "victoria-?metrics|pmm-|pgwatch|haproxy|pgbouncer|pgcat|nginx|traefik|envoy|caddy|keepalived|"
-    r"vip-manager|\bconfd\b|pgadmin|adminer|redis-?insight|redis-commander|etcdkeeper|portainer"
-)
-"""Matches the names of monitoring tools, proxies and user interfaces."""
 
 CHANGES_SETTINGS = re.compile(
     r"(?im)\b(?:config set|acl setuser|sentinel (?:set|monitor|remove)|replicaof|slaveof|"

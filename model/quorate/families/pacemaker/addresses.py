@@ -4,7 +4,15 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from quorate.families.pacemaker.config import Action, Config, Order, Primitive, Resource, Role
+from quorate.families.pacemaker.config import (
+    Action,
+    Colocation,
+    Config,
+    Order,
+    Primitive,
+    Resource,
+    Role,
+)
 from quorate.families.pacemaker.ordering import closure
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.units import Key
@@ -53,6 +61,15 @@ def stray_addresses(config: Config) -> Iterator[StrayAddress]:
             if _may_part(config, address, service):
                 reported.add(address.name)
                 yield StrayAddress(address, service, needs_promoted, order)
+
+
+def has_address_on_any_instance(config: Config, colocation: Colocation) -> bool:
+    """Whether an address follows a promotable clone, and no other constraint picks the role."""
+    clone = config.resource[colocation.primary].name
+    companions = _companions(config, _colocated(config), config.resource[colocation.resource])
+    singles = (config.resource[name] for name, _ in companions if not config.resource[name].clone)
+    has_address = any(m.type in _ADDRESSES for resource in singles for m in resource.members)
+    return has_address and all(role == "Started" for name, role in companions if name == clone)
 
 
 def _is_about_promotion(service: Resource, action: Action) -> bool:

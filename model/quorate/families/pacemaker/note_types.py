@@ -186,6 +186,21 @@ NOTES = {
         InConfig("fail", ("runs-with-dependencies",)),
         "Colocate the resource with the clone's Promoted role.",
     ),
+    "needs-notify": NoteType(
+        "The DRBD or pgsqlms agent refuses to start in a clone without `notify=true`.",
+        Defect(_RECOVERY),
+        "Set the meta attribute `notify=true` on the clone.",
+    ),
+    "no-notify": NoteType(
+        "A database agent learns of a new primary through notifications, which are off.",
+        Conditional(_RECOVERY, "the agent can fail over without notifications"),
+        "Set the meta attribute `notify=true` on the clone.",
+    ),
+    "extreme-time": NoteType(
+        "A timeout is so short, or a delay so long, that it can stop a failover.",
+        Conditional(_RECOVERY, "no extreme timeout or delay stops the failover"),
+        "Check the unit, or restore the default.",
+    ),
     "no-recovery": NoteType(
         "`on-fail` prevents the recovery of a failed resource.",
         InConfig("fail", ("moves-after-failure",)),

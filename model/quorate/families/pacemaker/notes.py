@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
-from quorate.families.pacemaker.addresses import stray_addresses
+from quorate.families.pacemaker.addresses import has_address_on_any_instance, stray_addresses
 from quorate.families.pacemaker.config import HANA_AGENTS, Config
 from quorate.families.pacemaker.fencing.notes import Remark, on_fencing, on_sbd, on_votes, some_of
 from quorate.families.pacemaker.placement import scheduler_of
@@ -96,7 +96,9 @@ def _resources(config: Config) -> Iterator[Remark]:
                 f"with any instance of {written(colocation.primary)}; to follow the primary, "
                 f"specify the {promoted_role(config.version)} role"
             )
-            yield Remark(NoteKind.DOUBTFUL, colocation.place, text, id="colocation-without-role")
+            is_address = has_address_on_any_instance(config, colocation)
+            kind = NoteKind.WARNING if is_address else NoteKind.DOUBTFUL
+            yield Remark(kind, colocation.place, text, id="colocation-without-role")
     members = [member for member in config.primitive.values() if not member.is_fence_device]
     for member in members:
         name, on_fail = written(member.name), dict(member.on_fail)

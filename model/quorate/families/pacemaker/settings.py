@@ -56,6 +56,7 @@ _FENCING = {
 
 
 _TIMING = Harmless("it changes only how soon things happen")
+_BOUNDED = Modelled("T9", TEXT)
 _RECORD = Harmless("it is a record for people or tools")
 _AGENTS = Harmless("agents keep their state in it, which the scheduler does not read")
 _REMOVED = Harmless("it concerns what is no longer in the configuration")
@@ -111,21 +112,24 @@ CLUSTER_OPTIONS: Table = SettingsTable(
         Entry("shutdown-lock", Modelled("P10", _OFF), since=(2, 0, 4)),
         Entry("shutdown-lock-limit", _TIMING, since=(2, 0, 4)),
         Entry(
-            "cluster-recheck-interval cluster-delay batch-limit migration-limit node-action-limit "
-            "load-threshold dc-deadtime election-timeout shutdown-escalation",
+            "cluster-recheck-interval batch-limit migration-limit node-action-limit load-threshold",
             _TIMING,
         ),
-        Entry("join-integration-timeout join-finalization-timeout transition-delay", _TIMING, (2,)),
+        Entry("cluster-delay dc-deadtime election-timeout shutdown-escalation", _BOUNDED),
+        Entry(
+            "join-integration-timeout join-finalization-timeout transition-delay", _BOUNDED, (2,)
+        ),
         Entry(
             "crmd-integration-timeout crmd-finalization-timeout crmd-transition-delay",
-            _TIMING,
+            _BOUNDED,
             removed=(3,),
         ),
-        Entry("default-action-timeout transition-idle-timeout", _TIMING, removed=(2,)),
+        Entry("default-action-timeout", _BOUNDED, removed=(2,)),
+        Entry("transition-idle-timeout", _TIMING, removed=(2,)),
         Entry("concurrent-fencing", _TIMING, since=(1, 1, 15)),
         Entry("stonith-max-attempts", _TIMING, since=(1, 1, 17)),
         Entry("cluster-ipc-limit", _TIMING, since=(1, 1, 17), removed=(3, 0, 2)),
-        Entry("node-pending-timeout", _TIMING, since=(2, 1, 7)),
+        Entry("node-pending-timeout", _BOUNDED, since=(2, 1, 7)),
         Entry("fencing-max-attempts", _TIMING, since=(3, 0, 2)),
         Entry("fence-reaction", Harmless("the node is already fenced"), since=(2, 0, 3)),
         Entry("fencing-reaction", Harmless("the node is already fenced"), since=(3, 0, 2)),
@@ -194,7 +198,7 @@ META_ATTRIBUTES: Table = SettingsTable(
             "restart-type", Harmless("it only adds restarts under optional orders"), removed=(3,)
         ),
         Entry("container", Touches("all")),
-        Entry("notify", Harmless("it only tells the agent of other instances' actions")),
+        Entry("notify", Modelled("P14", TEXT)),
         Entry("allow-unhealthy-nodes", Harmless("nodes are assumed to stay healthy"), (2, 1, 3)),
         Entry(
             "remote-addr remote-port remote-connect-timeout remote-allow-migrate "
@@ -234,7 +238,8 @@ OPERATION_ATTRIBUTES: Table = SettingsTable(
         Entry("on-fail", Modelled("R1", ON_FAIL)),
         Entry("requires", Touches("all"), removed=(2,)),
         Entry("can_fail role_after_failure", Touches("failure"), removed=(3,)),
-        Entry("timeout start-delay interval-origin", _TIMING),
+        Entry("timeout start-delay", _BOUNDED),
+        Entry("interval-origin", _TIMING),
         Entry("id description record-pending", _RECORD),
         Entry("allow-migrate", Harmless("a live migration leaves a resource in one place")),
         Entry(

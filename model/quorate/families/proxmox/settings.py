@@ -59,7 +59,7 @@ DISK_OPTION: Table = SettingsTable(
         Entry("shared", Modelled("S5", types.BOOLEAN)),
         Entry(
             "aio cache cyls detect_zeroes discard efitype format heads iothread model ms-cert "
-            "pre-enrolled-keys product queues rerror ro scsiblock secs serial size snapshot ssd "
+            "pre-enrolled-keys product queues rerror ro scsiblock secs serial size ssd "
             "trans vendor version werror wwn acl idmap keepattrs mountoptions mp quota",
             _INSIDE,
         ),
@@ -72,6 +72,7 @@ DISK_OPTION: Table = SettingsTable(
             ),
             Harmless("timing is not modelled"),
         ),
+        Entry("snapshot", Touches("start")),  # Writes are discarded when the guest stops.
         Entry("backup", Harmless("a start does not use it")),
     ),
     defaults=(Default("replicate", "1"), Default("shared", "0"), Default("media", "disk")),
@@ -331,6 +332,9 @@ CEPH: Table = SettingsTable(
         Entry("osd_pool_default_size", Modelled("C2", integer(0, 10, example=3).or_else("3"))),
         Entry("osd_pool_default_min_size", Modelled("C2", integer(0, 255).or_else("0"))),
         Entry("crush_location osd_crush_location crush_location_hook", Modelled("C4", TEXT)),
+        # A guest's disk blocks until the OSDs of a failed node have been noticed.
+        Entry("osd_heartbeat_grace", Touches("start", tuple(map(str, range(5, 61))))),
+        Entry("osd_heartbeat_interval", Touches("start", tuple(map(str, range(1, 16))))),
         Entry("rbd_default_data_pool", Touches("start")),
         Entry("osd_crush_chooseleaf_type", Touches("start", ("1",))),
         Entry("osd_pool_default_crush_rule", Touches("start", ("0", "-1"))),
@@ -347,7 +351,7 @@ CEPH: Table = SettingsTable(
         Entry(
             "rbd_* client_* bluestore_* bluefs_* bdev_* filestore_* journal_* osd_journal_size "
             "osd_memory_* osd_op_* osd_max_* osd_recovery_* osd_scrub_* osd_deep_scrub_* "
-            "osd_mclock_* osd_snap_trim_* osd_heartbeat_* osd_client_* osd_pool_default_pg* "
+            "osd_mclock_* osd_snap_trim_* osd_heartbeat_min_* osd_client_* osd_pool_default_pg* "
             "osd_crush_update_on_start osd_class_update_on_start mon_osd_down_out_* "
             "mds_standby_* mds_cache_* mds_data",
             Harmless("it tunes speed and upkeep, not where copies are or how many are needed"),

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from quorate.checker.results import Mark, Result
 from quorate.errors import Place, worst_exit_code
+from quorate.report.boundary import OUT_OF_SCOPE
 from quorate.report.findings import (
     NOTHING_CHECKED,
     Finding,
@@ -87,8 +88,11 @@ def cluster_lines(reports: Sequence[Report]) -> Iterator[str]:
         yield coloured(labelled(report.label, f"{escaped(report.title):{width}}  {report.tally}"))
         if report.is_baseline and not report.exit_code:
             yield labelled("", "  Nothing fails any longer, so remove baseline from quorate.toml.")
-        for label, text in replace(_brief(report), caveat="").remarks():
+        scope = [text for text in report.scope if text != OUT_OF_SCOPE]
+        for label, text in replace(_brief(report), caveat="", scope=scope).remarks():
             yield flowing(labelled("", f"  {label} {text}" if label else f"  {text}"))
+    if any(OUT_OF_SCOPE in report.scope for report in reports):
+        yield flowing(OUT_OF_SCOPE)
     for caveat in dict.fromkeys(report.caveat for report in reports if brief_caveat(report.caveat)):
         places = [str(report.place) for report in reports if report.caveat == caveat]
         yield flowing(escaped(f"For {some(places)}: {caveat}"))

@@ -28,7 +28,7 @@ from quorate.families.corosync.readers.validation import (
     unusable_addresses,
 )
 from quorate.families.corosync.settings import SETTINGS, default
-from quorate.families.corosync.timers import timer_values
+from quorate.families.corosync.timers import MINOR_TIMERS, timer_values
 from quorate.families.kit.cluster import MOST_NODES
 from quorate.families.kit.names import bare
 from quorate.families.kit.origin import shortened
@@ -216,6 +216,14 @@ def read_conf(
     return cluster, [*settings.notes, *notes, *loopback_links(rows), *unusable_addresses(rows)]
 
 
+def _minor_timers(section: Settings) -> dict[str, tuple[int, Place]]:
+    return {
+        key: (value, section.places[path])
+        for path, value in section.parsed.items()
+        if (key := path.rpartition(".")[2]) in MINOR_TIMERS and value
+    }
+
+
 def _tuned_timers(settings: Settings) -> Iterator[str]:
     """Yield the settings that depart from what rule T5 assumes."""
     of_links = ("interface.knet_ping_interval", "interface.knet_pong_count")
@@ -257,6 +265,7 @@ def _cluster(settings: Settings, source: str, name: str) -> tuple[Cluster, list[
             token_ms=token,
             least_token_ms=least_token(values),
             tuned_timers=tuple(_tuned_timers(settings)),
+            minor_timers=tuple(map(_minor_timers, (settings, *_merged(settings.repeated)))),
             consensus_ms=settings.value("totem.consensus") or token * 6 // 5,
             token_coefficient_ms=settings.value("totem.token_coefficient"),
             transport=settings.value("totem.transport"),

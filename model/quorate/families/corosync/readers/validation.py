@@ -27,11 +27,10 @@ _NUMBERS = {
         ("quorum", "last_man_standing_window leaving_timeout", 2**32 - 1),
         (
             "totem",
-            "nodeid threads hold send_join merge downcheck fail_recv_const seqno_unchanged_const "
-            "netmtu heartbeat_failures_allowed max_network_delay window_size max_messages "
+            "nodeid threads merge downcheck fail_recv_const seqno_unchanged_const "
+            "netmtu max_network_delay window_size max_messages "
             "miss_count_const knet_pmtud_interval knet_compression_threshold "
-            "interface.knet_ping_interval interface.knet_ping_timeout "
-            "interface.knet_ping_precision interface.knet_pong_count",
+            "interface.knet_ping_precision",
             2**32 - 1,
         ),
         ("totem.interface", "ttl knet_link_priority", 2**8 - 1),

@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from quorate.checker.candidates import TOOLS
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.deployment.containers import export_remedy
@@ -23,7 +24,7 @@ from quorate.families.deployment.kubernetes.workloads import (
     workloads_of,
 )
 from quorate.families.deployment.reading import Reading
-from quorate.families.deployment.relevance import CHANGES_SETTINGS, TOOLS
+from quorate.families.deployment.relevance import CHANGES_SETTINGS
 from quorate.families.deployment.sources import OtherFamilyError
 from quorate.families.deployment.values import Value
 from quorate.families.kit.runs import named

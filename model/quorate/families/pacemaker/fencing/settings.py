@@ -142,6 +142,9 @@ _HOST_CHECK = choice("static-list dynamic-list status none", any_case=True)
 _NUMBER = replace(integer(example=5), bad=("5s", "five"))
 _SWITCH = replace(BOOLEAN, accepted="yes or no", fallback="no")
 _QUERIES = ("list", "metadata", "monitor", "status")
+_FENCER_TIMEOUTS = "pcmk_on_timeout pcmk_list_timeout pcmk_monitor_timeout pcmk_status_timeout"
+_AGENT_TIMEOUTS = "login_timeout power_timeout shell_timeout"
+QUERY_TIMEOUTS = f"{_FENCER_TIMEOUTS} {_AGENT_TIMEOUTS}".split()
 _STOPS = ("reboot", "off", "poweroff")
 
 FENCER_PARAMETERS: Table = SettingsTable(
@@ -158,11 +161,11 @@ FENCER_PARAMETERS: Table = SettingsTable(
         Entry("pcmk_on_action", Touches(RECOVERY, ("on",))),
         Entry("pcmk_list_action pcmk_monitor_action pcmk_status_action", Touches(ALL, _QUERIES)),
         Entry("pcmk_action_limit", Harmless("it orders the requests of one node"), (1, 1, 15)),
+        Entry(_FENCER_TIMEOUTS, Modelled("T9", TEXT)),
         Entry(
-            "pcmk_on_timeout pcmk_list_timeout pcmk_monitor_timeout pcmk_status_timeout "
             "pcmk_reboot_retries pcmk_off_retries pcmk_on_retries pcmk_list_retries "
             "pcmk_monitor_retries pcmk_status_retries",
-            Harmless("a device that works needs no second try, and answers a query in time"),
+            Harmless("a device that works needs no second try"),
         ),
     ],
     defaults=(
@@ -197,13 +200,17 @@ AGENT_PARAMETERS: Table = SettingsTable(
         Entry("help version usage", Touches(ALL, FALSE)),
         Entry("exec runonfail runonwarn poweroff reset statusvar oid", Touches(ALL)),
         Entry("mode", Touches(RECOVERY, ("pass",))),
+        Entry(_AGENT_TIMEOUTS, Modelled("T9", TEXT)),
+        # A lower IPMI privilege cannot switch a machine off. Earlier exports hide the value.
+        Entry("priv privlvl", Touches(RECOVERY, ("administrator", "operator", "removed"))),
+        Entry("ilo_powerdown_method", Touches(RECOVERY, ("power", "removed"))),
         Entry("random_sleep_range", Touches(RECOVERY)),
         Entry(
             "login username user userid ilo_user passwd password ilo_password passwd_script "
             "password_script passwd_method community access_key secret_key apikey api_token token "
             "token_file auth auth_plugin auth_url cacert cipher cookie_file use_cookies crn "
             "credentials_file credentials_file_profile email hash hexadecimal_kg identity_file "
-            "kubeconfig msi openrc priv privlvl profile ram_role serviceaccount subscriptionId "
+            "kubeconfig msi openrc profile ram_role serviceaccount subscriptionId "
             "tenantId tenant_name project_name project_domain project_domain_name user_domain "
             "user_domain_name snmp_auth_prot snmp_priv_passwd snmp_priv_passwd_script "
             "snmp_priv_prot snmp_sec_level sudo use_sudo tlscacert tlscert tlskey "
@@ -235,7 +242,7 @@ AGENT_PARAMETERS: Table = SettingsTable(
             Harmless("it says where a program or the agent's own files are"),
         ),
         Entry(
-            "timeout login_timeout power_timeout shell_timeout disable_timeout ipmitool_timeout "
+            "timeout disable_timeout ipmitool_timeout "
             "apitimeout connect_timeout read_timeout operation_timeout stop_timeout errortimeout "
             "warntimeout retries retry_on retrysleep connect_retries read_retries "
             "stonith_status_sleep timeout_bypass",
@@ -248,7 +255,7 @@ AGENT_PARAMETERS: Table = SettingsTable(
         ),
         Entry(
             "boot_option load_on_activate poweron RESETPOWERON crashdump run_dump dump_dir force "
-            "skip_os_shutdown skip_race_check earlyexit ilo_can_reset ilo_powerdown_method",
+            "skip_os_shutdown skip_race_check earlyexit ilo_can_reset",
             Harmless("the machine is stopped either way"),
         ),
         Entry(

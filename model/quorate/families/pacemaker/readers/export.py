@@ -9,7 +9,7 @@ from quorate.families.pacemaker.addresses import ADDRESS_PARAMETERS
 from quorate.families.pacemaker.config import PARAMETERS
 from quorate.families.pacemaker.fencing.settings import PARAMETERS_READ, SBD_VARIABLES_READ
 from quorate.families.pacemaker.readers.attributes import ATTRIBUTE_PARAMETERS
-from quorate.families.pacemaker.readers.timers import TIMING_ATTRIBUTES, TIMING_OPTIONS
+from quorate.families.pacemaker.readers.timers import TIMING_OPTIONS
 
 _STATUS = (
     "validate-with cib-last-written execution-date id uname in_ccm crmd granted standby "
@@ -24,7 +24,7 @@ def export_script() -> str:
     script = script.replace("CIB_PROGRAM", (folder / "export.awk").read_text(encoding="utf-8"))
     for mark, names in {
         "OPTIONS": (*settings.names_read(settings.CLUSTER_OPTIONS), *TIMING_OPTIONS),
-        "OPERATIONS": (*settings.names_read(settings.OPERATION_ATTRIBUTES), *TIMING_ATTRIBUTES),
+        "OPERATIONS": settings.names_read(settings.OPERATION_ATTRIBUTES),
         "NODE_ATTRIBUTES": settings.names_read(settings.NODE_ATTRIBUTES),
         "META_ATTRIBUTES": settings.names_read(settings.META_ATTRIBUTES),
         "XML": (path for path in settings.names_read(settings.XML) if "@" in path),
@@ -32,6 +32,7 @@ def export_script() -> str:
         "PARAMETERS": (
             *PARAMETERS,
             "rep_mode",
+            "ignore_missing_notifications",
             *ATTRIBUTE_PARAMETERS,
             *set(ADDRESS_PARAMETERS.values()),
         ),

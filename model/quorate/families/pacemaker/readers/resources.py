@@ -23,11 +23,17 @@ from quorate.families.pacemaker.readers.devices import DeviceReader
 from quorate.families.pacemaker.readers.elements import Element
 from quorate.families.pacemaker.readers.nodes import BANS_ALL_NODES, BANS_NODE, CibNode
 from quorate.families.pacemaker.settings import META_ATTRIBUTES, OPERATION_ATTRIBUTES
+from quorate.families.pacemaker.value_types import TRUE
 from quorate.text import written
 
 MOST_PRIMITIVES = 10_000
 
 _OPERATIONS = ("start", "stop", "monitor", "promote", "demote")
+NOTIFY_NOTES = {
+    **dict.fromkeys(("drbd", "pgsqlms"), "needs-notify"),
+    **dict.fromkeys(("ag", "db2", "mariadb", "mysql", "pgsql", "redis"), "no-notify"),
+}
+"""The note for each agent whose promotable clone depends on notifications (P14)."""
 
 
 @dataclass
@@ -186,6 +192,8 @@ class ResourceReader:
             self._check_history(
                 name, dict(on_fail), is_cloned=any(p.tag != "group" for p in parents)
             )
+        if promotable and kind[2] in NOTIFY_NOTES:
+            self._check_notifications(kind[2], parents[-1], meta, parameters)
         kept = PARAMETERS & settings.keys()
         if kind[2] not in PING_AGENTS or parameters.text("name") == "pingd":
             kept -= {"name"}
@@ -225,6 +233,24 @@ class ResourceReader:
             utilization=cib.utilization(own) if self.uses_utilization else (),
             place=cib.place(element),
         )
+
+    def _check_notifications(
+        self, agent: str, clone: Element, meta: Options, parameters: Options
+    ) -> None:
+        notify = self._meta([clone], Context(agent=("", "", ""))).text("notify")
+        values = {notify.lower(), parameters.text("ignore_missing_notifications").lower()}
+        # Earlier exports hide both values, and hardly anyone writes out the default of false.
+        if values.isdisjoint({*TRUE, "removed"}):
+            # On the primitive, the attribute may satisfy the agent's own test.
+            is_misplaced = meta.text("notify").lower() in TRUE
+            name, note_id = meta.owner, "no-notify" if is_misplaced else NOTIFY_NOTES[agent]
+            is_certain = note_id == "needs-notify"
+            effect = "does not start" if is_certain else "may not follow a new primary"
+            text = (
+                f"the resource {written(name)} {effect} without notifications; set notify=true on "
+                f"{written(clone.id)}"
+            )
+            self.cib.note(NoteKind.WARNING, clone, text, id=note_id, about=[name])
 
     def _check_misplaced(self, name: str, parameters: Mapping[str, Setting]) -> None:
         for key in ("target-role", "is-managed", "resource-stickiness", "migration-threshold"):

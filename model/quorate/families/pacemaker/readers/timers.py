@@ -12,11 +12,10 @@ from quorate.families.pacemaker.value_types import TRUE, milliseconds
 from quorate.text import written
 
 _TRANSITION_DELAYS = ("transition-delay", "crmd-transition-delay")
-TIMING_OPTIONS = (*_TRANSITION_DELAYS, "concurrent-fencing")
-TIMING_ATTRIBUTES = ("timeout", "start-delay")
+TIMING_OPTIONS = ("concurrent-fencing",)
 
 
-def _of_operations(cib: Cib, attribute: str) -> Iterator[tuple[str, Setting]]:
+def of_operations(cib: Cib, attribute: str) -> Iterator[tuple[str, Setting]]:
     """Yield every value of the attribute with the name of its operation, or with "default"."""
     for owner in (e for e in cib.configuration.walk() if e.tag in {"op", "op_defaults"}):
         action = owner.get("name", "default")
@@ -29,7 +28,7 @@ def _of_operations(cib: Cib, attribute: str) -> Iterator[tuple[str, Setting]]:
 
 
 def operation_timeouts(cib: Cib) -> Iterator[tuple[str, int, Place]]:
-    for action, setting in _of_operations(cib, "timeout"):
+    for action, setting in of_operations(cib, "timeout"):
         if timeout := milliseconds(setting.value):
             yield written(action), timeout, cib.place(setting.element)
 
@@ -39,7 +38,7 @@ def unbounded_delay(cib: Cib, options: Options) -> str:
     delays = [(name, options.settings.get(name)) for name in _TRANSITION_DELAYS]
     delays += (
         ("start-delay", setting)
-        for action, setting in _of_operations(cib, "start-delay")
+        for action, setting in of_operations(cib, "start-delay")
         if action not in {"monitor", "status"}
     )
     for name, setting in delays:

@@ -12,7 +12,7 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import Any, Literal
 
-from quorate.checker.files import decoded, first_bytes, shown
+from quorate.checker.files import decoded, first_bytes, record_read, shown
 from quorate.checker.note_types import doubts_of
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
@@ -50,6 +50,7 @@ class File:
         if len(content) > MOST_BYTES:
             place = Place(source, content.count(b"\n", 0, MOST_BYTES) + 1)
             raise InputError("this file exceeds the 1 MiB limit of /etc/pve; copy it again", place)
+        record_read(path)
         return cls(source, decoded(content, source).removeprefix("\ufeff"))
 
     def lines(self) -> Iterator[tuple[Place, str]]:

@@ -16,6 +16,7 @@ from quorate.checker.files import (
     exported_text,
     first_bytes,
     is_standard_input,
+    record_read,
     refuse_long,
     shown,
 )
@@ -75,6 +76,7 @@ def read_cluster(path: pathlib.Path, beside: pathlib.Path | None = None) -> Impo
 
 def _read_file(path: pathlib.Path, supplement: Supplement | None) -> Imported:
     content = first_bytes(path, MOST_EXPORTED_BYTES + 1)
+    record_read(path)
     try:
         return _read_content(content, shown(path), supplement)
     except InputError as error:

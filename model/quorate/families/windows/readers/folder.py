@@ -13,6 +13,7 @@ from quorate.checker.files import (
     beginning,
     exported_text,
     first_bytes,
+    record_read,
     refuse_long,
     shown,
 )
@@ -138,6 +139,7 @@ def export_in(entries: Sequence[File | Skipped]) -> ExportFolder:
             content, name = entry.first_bytes(rest + 1), shown(entry.path)
             refuse_long(content, rest, name)
             rest -= len(content)
+            record_read(entry.path)
             folder.files.append((name, exported_text(content, name)))
             folder.notes += encoding_notes(content, name)
     return folder

@@ -13,6 +13,7 @@ from quorate.checker.files import (
     beginning,
     exported_text,
     first_bytes,
+    record_read,
     refuse_long,
     shown,
 )
@@ -83,6 +84,7 @@ def read_scripts(folder: Path, supplement: Supplement | None) -> Imported | None
         reason = f"this folder has several build scripts; pass one, such as {shown(builds[0])}"
         raise InputError(reason, shown(folder))
     others = [path for path in found if path not in builds]
+    record_read(builds[0])
     return read_script(first_bytes(builds[0], MOST_BYTES + 1), shown(builds[0]), supplement, others)
 
 
