@@ -266,6 +266,37 @@ md0 : active raid1 sdb1[1] sda1[0]
 
 unused devices: <none>
 """
+CONTAINER = """\
+Personalities : [raid1]
+md126 : active raid1 dm-3[1] dm-2[0]
+      234428416 blocks super external:/md127/0 [2/2] [UU]
+
+md127 : inactive dm-3[1](S) dm-2[0](S)
+      10402 blocks super external:imsm
+"""
+JOINED = "".join(
+    f"runtime.members.{node}.config_version (u64) = 7\n"
+    f"runtime.members.{node}.ip (str) = r(0) ip(192.0.2.{node})\n"
+    f"runtime.members.{node}.join_count (u32) = 1\n"
+    f"runtime.members.{node}.status (str) = joined\n"
+    for node in (1, 2)
+)
+ALIAS = "[2] /dev/watchdog0\nIdentity: Error: device hogged via alias major/minor?\n"
+OLD_WATCHDOG = WATCHDOG.replace(
+    "Busy: PID 1201 (sbd)", "Error: Check if hogged by e.g. sbd-daemon!"
+)
+HANA_AFTER_MAINTENANCE = """\
+Hosts clone_state maintenance roles                            score site  standby sync_state
+---------------------------------------------------------------------------------------------
+a     PROMOTED    false       4:P:master1:master:worker:master 150   NORTH         PRIM
+b     DEMOTED                 4:S:master1:master:worker:master 100   SOUTH off     SOK
+"""
+CRM_MON_XML = """\
+<crm_mon version="2.0.5">
+<attribute name="pingd" value="1000"/>
+<resource_history id="web" migration-threshold="3" fail-count="0">
+</crm_mon>
+"""
 
 LINK, VOTE, FENCING = "corosync-not-ready", "qdevice-silent", "fencing-not-ready"
 MANAGER, STORAGE = "manager-not-ready", "storage-not-ready"
@@ -354,13 +385,37 @@ SAMPLES = [
     ),
     Sample("SAPHanaSR-showAttr", STORAGE, HANA_ANGI, {"SOK": "SFAIL", "DEMOTED": "UNDEFINED"}),
     Sample("zpool status", STORAGE, ZPOOL, {"e: ONLINE": "e: DEGRADED", " 0\n": " 7\n"}),
-    Sample("zpool list", STORAGE, ZPOOLS, {"ONLINE": "SUSPENDED"}),
+    Sample("zpool list", STORAGE, ZPOOLS, {"ONLINE": "SUSPENDED", "10%": "97%"}),
     Sample("ceph -s", STORAGE, CEPH, {"OK": "WARN", "OK\n": "OK\n (muted: OSD_DOWN)\n"}),
     Sample("ceph --status", STORAGE, f"{CEPH}osd: {OSD_COUNTS}", {"3 up": "2 up", "3 in": "2 in"}),
     Sample("ceph osd stat", STORAGE, OSD_COUNTS, {"3 up": "2 up"}, True),
     Sample("ceph osd status", STORAGE, OSDS, {",up": ""}),
     Sample("multipath -ll", STORAGE, MULTIPATH, {"active ready": "failed faulty"}),
     Sample("cat /proc/mdstat", STORAGE, MDSTAT, {"[UU]": "[U_]"}),
+    Sample(
+        "cat /proc/mdstat",
+        STORAGE,
+        CONTAINER,
+        {"external:imsm": "1.2", "/md127": "/md9", ": active": ": inactive"},
+    ),
+    Sample(
+        "corosync-cmapctl | grep members",
+        LINK,
+        JOINED,
+        {"joined": "left", "= 7": "= 6", "2.status": "1.status"},
+    ),
+    Sample("sbd query-watchdog", FENCING, WATCHDOG + ALIAS, {"Busy: PID 1201 (sbd)": "iTCO"}),
+    Sample("sbd query-watchdog", FENCING, OLD_WATCHDOG, {"Check if hogged": "No such device"}),
+    Sample("pcs node attribute", MANAGER, "b: #health-azure=0\n", {"=0": "=-1000000"}, True),
+    Sample("crm_mon -X", MANAGER, CRM_MON_XML, {'"1000"': '"0"', '"0"': '"INFINITY"'}),
+    Sample("SAPHanaSR-showAttr", STORAGE, HANA_AFTER_MAINTENANCE, {"false": "true ", "off": "on "}),
+    Sample(
+        "drbd-overview",
+        STORAGE,
+        "0:data/0 Connected(2*) Primar/Second UpToDa/UpToDa /srv xfs 10G 33M 10G 1%\n",
+        {"UpToDa": "Incons", "Connected(2*)": "Connec/C'ting", "Second": "Unknow"},
+        True,
+    ),
 ]
 
 CONF = """\

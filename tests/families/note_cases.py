@@ -8,6 +8,7 @@ import json
 
 from quorate.checker.qualifiers import Effect
 from tests.families.edited import example, file, fixture
+from tests.families.health_outputs import OLD_WATCHDOG
 from tests.families.windows.supported_designs import on_instances
 
 CONDITION, NO_PROOF, NO_VERDICT = Effect.CONDITION, Effect.NO_PROOF, Effect.NO_VERDICT
@@ -51,6 +52,9 @@ COROSYNC = {
         "needs-corosync-2": TRIO.sub("knet", "udpu\nrrp_mode: passive"),
         "short-consensus": TRIO.sub("version: 2", "version: 2\nconsensus: 2000"),
         "log-not-read": RUNNING.add("status.txt", "root@node1:~# dmesg\nText"),
+        "watchdog-busy": RUNNING.add(
+            "status.txt", f"root@node1:~# sbd query-watchdog{OLD_WATCHDOG}"
+        ),
         "disabled-at-boot": RUNNING.add(
             "status.txt", "root@node1:~# systemctl is-enabled corosync-qdevice\ndisabled"
         ),

@@ -39,14 +39,19 @@ def unproved(loaded):
 
 
 def test_every_form_has_a_sample():
-    commands = [sample.command for sample in SAMPLES] + ["crm_verify -L", "pvecm status"]
+    commands = [sample.command.partition(" |")[0] for sample in SAMPLES] + [
+        "crm_verify -L",
+        "pvecm status",
+    ]
     assert {*map(form_of_command, commands)} - {None} == {*FORMS}
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("family", FAMILIES)
 def test_healthy_outputs_pass_quietly(tmp_path, family):
-    session = "".join(f"{PROMPT}{sample.command}\n{sample.text}" for sample in SAMPLES)
+    session = "".join(
+        f"=== next ===\n{PROMPT}{sample.command}\n{sample.text}" for sample in SAMPLES
+    )
     files = {f"saved{n}": s.text for n, s in enumerate(SAMPLES) if not s.needs_command}
     loaded = load(tmp_path, family, session=session, **files)
     assert not complaints(loaded)

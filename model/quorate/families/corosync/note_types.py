@@ -165,6 +165,10 @@ NOTES = {
         _REPAIR,
         is_present_state=True,
     ),
+    "watchdog-busy": NoteType(
+        "A watchdog device is busy, and sbd before 1.5.2 does not say which process holds it.",
+        Conditional(("no-dual-activity*", *FAILOVER), "sbd holds the busy watchdog device"),
+    ),
     "storage-not-ready": NoteType(
         "A status does not show that the storage or its replication is healthy.",
         Undecided(_RECOVERY, "the storage is repaired before the next fault"),

@@ -51,7 +51,7 @@ NOTES = {
         "Repair or replace the member, and export the cluster again.",
     ),
     "corrupt-member": NoteType(
-        "etcd has raised its CORRUPT alarm, because the members' data differs.",
+        "A CORRUPT alarm or the members' revisions show that their data differs.",
         Undecided(EVERY_PROPERTY, "the corrupt etcd member has been replaced"),
         "Replace the corrupt member, and run `etcdctl alarm disarm`.",
     ),

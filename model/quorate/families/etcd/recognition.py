@@ -6,6 +6,7 @@ from pathlib import Path
 
 from quorate.checker.family import ConfigFile
 from quorate.families.deployment.recognition import DatabaseFiles, text_of
+from quorate.families.kit.health.forms import UNIT_STATUS_SIGN
 
 _ID = r"[|│]? *([0-9a-f]{12,16})(?: ?[,|│] +(?:un)?started|(?:\[unstarted\])?: (?:name|peerURLs)=)"
 _PATRONI = re.compile(r"restapi:|loop_wait:|Member +[|│] +Host")
@@ -31,6 +32,7 @@ class EtcdFiles(DatabaseFiles):
         r'|(?:\{(?:"header":\{[^{}]*+\},)?)?"alarms":|\A\s*+\{(?:"header":\{[^{}]*+\})?\}\s*+\Z',
         "etcd version": r"etcd Version: ",
         "kubernetes nodes": r"NAME +STATUS +ROLES ",
+        "unit status": UNIT_STATUS_SIGN,
     }
     configurations = {"etcd": ("etcd manifest", "etcd yaml", "etcd environment", "etcd arguments")}
     telling = ("member list", "etcd manifest", "etcd yaml", "etcd environment", "kubernetes nodes")

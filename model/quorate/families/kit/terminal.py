@@ -26,6 +26,7 @@ _DECORATION = re.compile(
     r"|^\s*+\[sudo\] password for [\w.@-]++:\s*+$"
 )
 """Colours, the window's title, and sudo's request for a password."""
+_HEADING = re.compile(r"([=#-])\1++ ?\w[\w .,@:/()-]{0,80} ?\1{2,}|##++ \w[\w .-]{0,80}")
 _PREFIXES = re.compile(r"(?:(?:sudo(?: -[EHin]| -u root)*+|[A-Z_]++=\S*+) )*+(?:/(?:usr/)?s?bin/)?")
 
 
@@ -59,11 +60,19 @@ def outputs_in(text: str, known: re.Pattern[str]) -> Iterator[Output]:
         if typed is None:
             lines.append(line)
             continue
+        _drop_heading(lines)
         if command or any(map(str.strip, lines)):
             yield Output(command, host, first, _dedented(lines))
         (command, host), first, lines = typed, number + 1, []
     if command or any(map(str.strip, lines)):
         yield Output(command, host, first, _dedented(lines))
+
+
+def _drop_heading(lines: list[str]) -> None:
+    """Blank a title such as `=== quorum ===` that a user has put above the next command."""
+    last = max((index for index, line in enumerate(lines) if line.strip()), default=None)
+    if last is not None and _HEADING.fullmatch(lines[last].strip()):
+        lines[last] = ""
 
 
 def without_ssh(output: Output) -> Output:

@@ -347,14 +347,20 @@ def _recovery_places(config: Config, name: str) -> Iterator[Place | None]:
     elif len(rules.needs(name).apart) >= len(allowed) - 1:
         yield from (config.places.get(r.key) for r in config.resource_rules if name in r.guests)
     elif rules.pools(guest):
-        yield config.places.get("ceph")
+        yield config.places.get("unused-osd") or config.places.get("ceph")
     yield config.places.get(name)
 
 
 def remedies(config: Config, claims: Sequence[Claim]) -> Iterator[str]:
     rules = Rules.of(config)
     guests = (config.guest[c.about] for c in claims if c.name.startswith("comes-back-after-"))
-    if len(rules.osd_hosts) < 3 and any(map(rules.pools, guests)):
+    is_on_ceph = any(map(rules.pools, guests))
+    if is_on_ceph and (osd := config.places.get("unused-osd")):
+        yield (
+            f"{osd.key} is out or has no weight, so its node holds no copy. Repair it, and run "
+            f"ceph osd in {osd.key} or restore its CRUSH weight."
+        )
+    elif is_on_ceph and len(rules.osd_hosts) < 3:
         yield (
             "Ceph needs pool size 3 and three nodes, each with a monitor and OSDs. A QDevice "
             "does not count."

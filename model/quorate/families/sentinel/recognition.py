@@ -11,6 +11,7 @@ from quorate.families.deployment.recognition import (
     text_of,
 )
 from quorate.families.deployment.sources import entry_points, source_of
+from quorate.families.kit.health.forms import UNIT_STATUS_SIGN
 
 _MONITOR = r"""(?i:sentinel[ \t]++monitor)[ \t]++["']?([^\s"']+)"""
 
@@ -35,6 +36,9 @@ class SentinelFiles(DatabaseFiles):
         r"""save[ \t]++["'\d]|include[ \t]++\S+\.conf"?\s)""",
         "config get": r'(?:\d+\) +)?"?(?:append(?:only|fsync)|save|dir|protected-mode|'
         r'(?:min-replicas|replica)-[a-z-]++)"?[ \t\r]*+$',
+        "master address": r"(?:\A|.{0,400}(?i:get-master-addr-by-name) .*+)\s*+"
+        r'(?:Warning: .*+\s++)?(?:1\) )?"?[\w.:-]++"?[ \r]*+\n *+(?:2\) )?"?\d{1,5}"?[ \r]*+$',
+        "unit status": UNIT_STATUS_SIGN,
     }
     configurations = {"redis": ("redis.conf", "short redis.conf"), "sentinel": ("sentinel.conf",)}
     telling = ("sentinel.conf", "sentinel output", "redis.conf")

@@ -56,6 +56,13 @@ JOBS = "PS C:\\> Get-StorageJob\n\nName     : Repair\nJobState : {}\n"
 ERROR = "PS C:\\> Get-SRGroup\nGet-SRGroup : {}\n"
 REPLICATION = "PS C:\\> Get-SRGroup\n\nName              : rg01\nReplicationStatus : {}\n"
 SHARED = "PS C:\\> Get-ClusterSharedVolumeState\n\nName      : Disk 1\nStateInfo : {}\n"
+REDIRECTED = """\
+PS C:\\> Get-ClusterSharedVolumeState
+
+Name                    : Disk 1
+StateInfo               : BlockRedirected
+BlockRedirectedIOReason : {}
+"""
 REPLICAS = """\
 PS C:\\> Invoke-Sqlcmd -InputFile replicas.sql
 
@@ -77,6 +84,7 @@ CASES = [
     ("a.txt", VOLUMES, "OK", ["{Degraded, Incomplete}", "{OK, Mystery}"], 5),
     ("a.txt", REPLICATION, "ContinuouslyReplicating", ["ReplicationSuspended", "Mystery"], 3),
     ("a.txt", SHARED, "FileSystemRedirected", ["Unavailable"], 3),
+    ("a.txt", REDIRECTED, "VolumeReplicationEnabled", ["NoDiskConnectivity"], 3),
     ("a.txt", REPLICAS, "HEALTHY", ["NOT_HEALTHY", "Mystery"], 5),
     ("a.txt", FAULTS, "WARNING: There aren't any faults right now.", [FAULT], 5),
     ("networks.csv", '"Name","State"\n"LAN","{}"\n', "Up", ["Down", "Mystery"], 2),
@@ -120,6 +128,7 @@ def test_any_other_status_leaves_survival_unknown(tmp_path, name, form, value, l
         ("Nodes", "StatusInformation", "Normal", ["Isolated", 8], "node-down"),
         ("Nodes", "DrainStatus", "NotInitiated", ["Failed", "Mystery"], "node-down"),
         ("Groups", "State", 0, ["Pending", "Mystery", -1], "not-online"),
+        ("Resources", "StatusInformation", 384, [512], "not-online"),
         ("Groups", "StatusInformation", 1536, [32], "not-online"),
         ("Resources", "State", 2, ["OnlinePending", "Online(No Access)", 129], "not-online"),
     ],

@@ -42,7 +42,9 @@ def health_notes(symptoms: Iterable[Symptom], users: Users) -> Iterator[Note]:
     by_component: dict[Component, list[Symptom]] = {}
     for symptom in symptoms:
         is_unused = symptom.component in _OPTIONAL and users.get(symptom.component) is None
-        if not (symptom.says_absent and is_unused):
+        if symptom.assumption:
+            yield Note(NoteKind.ASSUMED, symptom.place, symptom.assumption, id="watchdog-busy")
+        elif not (symptom.says_absent and is_unused):
             by_component.setdefault(symptom.component, []).append(symptom)
     for component, found in by_component.items():
         about = users.get(component, ())

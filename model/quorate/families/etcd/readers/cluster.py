@@ -12,7 +12,7 @@ from quorate.families.deployment.reading import ALL, SURVIVAL, Reading, Text
 from quorate.families.deployment.values import commonest_first, lines_of, port_of
 from quorate.families.etcd.config import EtcdCluster, EtcdMember
 from quorate.families.etcd.note_types import UNCHANGED_MEMBERS
-from quorate.families.etcd.readers.health import read_health
+from quorate.families.etcd.readers.health import check_quota, read_health
 from quorate.families.etcd.readers.listeners import (
     are_local,
     check_certificates,
@@ -165,6 +165,8 @@ def read_members(reading: Reading, otherwise: Callable[[], list[Found]] = list) 
             check_listeners(reading, whole, row, listed)
             urls = whole.urls("advertise-client-urls") if whole.is_complete else urls
         member = replace(member, version=whole.version if whole else versions.on(row.name))
+        if row in health:
+            check_quota(reading, health[row], whole)
         has_run = row.name and row.client_urls != ""
         process = (
             reading.add(Process("etcd", addresses, row.name, place=place)) if has_run else None

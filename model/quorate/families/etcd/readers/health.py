@@ -1,9 +1,12 @@
 """Compares the endpoints' reports with the member list, to find the members that run (E11)."""
 
 from collections.abc import Sequence
+from itertools import pairwise
 
 from quorate.families.deployment.reading import ALL, SURVIVAL, Reading
 from quorate.families.deployment.values import port_of
+from quorate.families.etcd.readers.listeners import number
+from quorate.families.etcd.readers.options import Setup
 from quorate.families.etcd.readers.outputs import Listed
 from quorate.families.etcd.readers.reports import AGAIN, Report
 from quorate.families.kit.machines import same_machine
@@ -11,6 +14,9 @@ from quorate.families.kit.runs import named
 
 _MOST_BEHIND = 5000
 """A member that has this many entries left to apply refuses requests (E19)."""
+_REVISIONS_IN_FLIGHT = 20
+"""A member does not read its revision and its applied index at the same instant."""
+_DEFAULT_QUOTA, _NEARLY_FULL = 2 * 2**30, 0.95
 
 
 def read_health(
@@ -19,6 +25,7 @@ def read_health(
     """Return a report about each voter that has any, preferably one that shows its version."""
     health: dict[Listed, Report] = {}
     _check_one_cluster(reading, reports, members)
+    _check_revisions(reading, reports)
     _check_progress(reading, [r for r in reports if r.is_running and r["IS LEARNER"] != "true"])
     for report in sorted(reports, key=lambda report: not report.version):
         member = _member_of(report, members)
@@ -53,17 +60,61 @@ def _check_one_cluster(
     statuses = [report for report in reports if report["IS LEADER"]]
     leaders = [*{r["ID"]: r for r in statuses if r["IS LEADER"] == "true"}.values()]
     strangers = [r for r in statuses if known and r["ID"] not in {"", *known}]
-    if suspects := strangers or leaders[1:]:
-        what = "an ID that is not in the member list" if strangers else "several leaders"
+    signs = {
+        "an ID that is not in the member list": strangers,
+        "several leaders": leaders[1:] or _dissenters(reports, "LEADER"),
+        "several cluster IDs": _dissenters(reports, "CLUSTER ID"),
+    }
+    if what := next(filter(signs.get, signs), ""):
         reason = (
             f"etcdctl endpoint status shows {what}, so the members may have formed separate "
             "clusters; compare etcdctl member list on each host"
         )
-        reading.unknown(ALL, suspects[0].place, reason)
+        reading.unknown(ALL, signs[what][0].place, reason)
     # A single row may be that of a follower.
     if not leaders and len({(report["ID"], report["ENDPOINT"]) for report in statuses}) > 1:
         reason = "etcdctl endpoint status shows no leader; run it again with --cluster"
         reading.unknown(SURVIVAL, statuses[0].place, reason)
+
+
+def _dissenters(reports: Sequence[Report], title: str) -> list[Report]:
+    """The reports whose value in a column differs from the first. 0 stands for no value."""
+    having = [report for report in reports if report[title] not in {"", "0"}]
+    return [report for report in having if report[title] != having[0][title]]
+
+
+def _check_revisions(reading: Reading, reports: Sequence[Report]) -> None:
+    """Each applied entry adds at most one revision, whenever the members were asked (E19)."""
+    positions = {}
+    for report in reports:
+        index, revision = report.number("RAFT APPLIED INDEX"), report.number("REVISION")
+        if index is not None and revision is not None:
+            positions[index, revision] = report.place
+    for earlier, later in pairwise(sorted(positions)):
+        entries, revisions = later[0] - earlier[0], later[1] - earlier[1]
+        if not -_REVISIONS_IN_FLIGHT <= revisions <= entries + _REVISIONS_IN_FLIGHT:
+            problem = (
+                f"two etcd members are {abs(revisions):,} revisions apart, which their applied "
+                "indexes do not explain, so their data has diverged; compare etcdctl endpoint "
+                "hashkv --cluster, and replace the member that differs"
+            )
+            reading.unhealthy(positions[earlier], problem, id="corrupt-member")
+
+
+def check_quota(reading: Reading, report: Report, setup: Setup | None) -> None:
+    """One member that reaches its quota stops the writes of the whole cluster (E19)."""
+    option, size = "quota-backend-bytes", report.size("DB SIZE")
+    shown = report.size("QUOTA") or (number(setup, option) if setup else 0)
+    quota = shown or _DEFAULT_QUOTA
+    if quota < 0 or size < _NEARLY_FULL * quota or report.has_alarm:
+        return
+    if size > quota and not shown and not (setup and setup.is_certain(option)):
+        # Without an alarm, the quota must have been raised.
+        reading.condition(SURVIVAL, f"etcd's database is well below its {option}")
+        return
+    limit = "its quota" if shown else "the default quota"
+    problem = f"an etcd database has {size / quota:.1%} of {limit}, at which all writes stop"
+    reading.unhealthy(report.place, f"{problem}; compact and defragment it, or raise {option}")
 
 
 def _check_progress(reading: Reading, reports: Sequence[Report]) -> None:

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from quorate.errors import InputError, Place
 from quorate.families.deployment.images import etcd_version
 from quorate.families.deployment.reading import SURVIVAL, Reading, Text
+from quorate.families.deployment.units import check_units
 from quorate.families.deployment.values import (
     Value,
     from_yaml,
@@ -41,6 +42,7 @@ _COLUMNS = {
 }
 """The columns of endpoint status since etcd 3.6, with their values. `Report` judges the errors."""
 _HEALTH_COLUMNS = {"HEALTH": ".*", "TOOK": ".*", "ERROR": ".*"}
+_JSON_COLUMNS = dict.fromkeys(("REVISION", "CLUSTER ID", "LEADER"), r"\w{1,20}")
 _SINCE_3_6 = ("STORAGE", "IN USE", "PERCENTAGE", "QUOTA", "DOWNGRADE")
 _COLUMNS_OF_3_4 = [title for title in _COLUMNS if not title.startswith(_SINCE_3_6)]
 _COLUMNS_OF_3_3 = ["ENDPOINT", "ID", "VERSION", "DB SIZE", "IS LEADER", "RAFT TERM", "RAFT INDEX"]
@@ -50,6 +52,9 @@ _COLUMN_OF_KEY = {
     "took": "TOOK",
     "error": "ERROR",
     "Endpoint": "ENDPOINT",
+    "Status.header.revision": "REVISION",
+    "Status.header.cluster_id": "CLUSTER ID",
+    "Status.leader": "LEADER",
     "Status.version": "VERSION",
     "Status.storageVersion": "STORAGE VERSION",
     "Status.dbSize": "DB SIZE",
@@ -105,9 +110,18 @@ class Report:
     def number(self, title: str) -> int | None:
         return int(self[title]) if re.fullmatch("[0-9]{1,20}", self[title]) else None
 
+    def size(self, title: str) -> float:
+        """The bytes in a cell such as `2.1 GB`, or 0 if it has no size."""
+        found = re.fullmatch(r"(\d+(?:\.\d+)?) ?([kMGT]?)(i?)B?", self[title])
+        if not found:
+            return 0
+        base = 1024.0 if found[3] else 1000.0
+        return float(found[1]) * base ** ["", *"kMGT"].index(found[2])
+
 
 def read_reports(reading: Reading) -> list[Report]:
     """Return the rows about endpoints, and note each alarm and each line of an unknown form."""
+    check_units(reading)
     reports = []
     for file in reading.take("endpoint health"):
         rows = [*_reports_in(reading, file)]
@@ -134,7 +148,7 @@ def read_reports(reading: Reading) -> list[Report]:
 
 def _check_columns(reading: Reading, report: Report) -> None:
     for title, cell in report.cells.items():
-        form = (_COLUMNS | _HEALTH_COLUMNS).get(title)
+        form = (_COLUMNS | _HEALTH_COLUMNS | _JSON_COLUMNS).get(title)
         if form is None and cell:
             reading.unknown_status(report.place, "etcdctl endpoint status")
         elif form is not None and not re.fullmatch(form, cell):
@@ -226,7 +240,7 @@ def _reports_in_json(reading: Reading, text: str, source: str) -> Iterator[Repor
         cells = {
             _COLUMN_OF_KEY.get(key, key): ", ".join(item.text for item in value.items)
             for key, value in entry.leaves()
-            if not key.startswith(("Status.header.", "Status.leader"))
+            if key in _COLUMN_OF_KEY or not key.startswith("Status.header.")
         }
         if member := entry["Status.header.member_id"]:
             leader = entry["Status.leader"]

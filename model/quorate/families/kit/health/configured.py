@@ -54,6 +54,25 @@ def compare_peers(text: str, cluster: Configured) -> str:
     return _LINK if any(len(_distinct(r"^LINK: (\d)", p)) < cluster.links for p in peers) else ""
 
 
+def compare_joined_members(text: str, cluster: Configured) -> str:
+    joined = _distinct(r"members\.(\d++)\.status", text)
+    if len(joined) < cluster.nodes or joined != _distinct(r"members\.(\d++)\.", text):
+        return _NODE
+    versions = _distinct(r"config_version \S++ = (\d++)", text)
+    return "the nodes run different versions of corosync.conf" if len(versions) > 1 else ""
+
+
+def compare_watchdog_aliases(text: str, _: Configured) -> str:
+    """While sbd holds a device, the other name of that device cannot be opened."""
+    is_explained = text.count("hogged via alias") <= text.count("(sbd)")
+    return "" if is_explained else "a device is busy although sbd does not hold it"
+
+
+def compare_raid_containers(text: str, _: Configured) -> str:
+    unused = _distinct(r"^(md\w++) : inactive", text) - _distinct(r"external:/(md\w++)/", text)
+    return "a container has no active array" if unused else ""
+
+
 def compare_qdevice_members(text: str, cluster: Configured) -> str:
     lists = _distinct(r"^Membership node list: (.*)", text)
     fewest = min((len(members.split(",")) for members in lists), default=0)
@@ -70,7 +89,7 @@ def compare_qnetd_clients(text: str, cluster: Configured) -> str:
 def compare_drbd(text: str, cluster: Configured) -> str:
     # A peer's line looks like a resource's, but is followed by peer-disk instead of disk.
     resources = re.split(r"(?m)^(?=\S++ .*role:.*\n(?:write-ordering:.*\n)?(?:.* )?disk:)", text)
-    has_two_primaries = "Primary/Primary" in text or any(
+    has_two_primaries = re.search(r"Prim\w*+(?:\(|/\S*Prim)", text) or any(
         resource.count("role:Primary") > 1 for resource in resources
     )
     if has_two_primaries and cluster.has_one_drbd_primary:

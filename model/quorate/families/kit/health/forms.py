@@ -2,6 +2,8 @@
 
 A form lists what is known to be healthy, and never what is known to be wrong. The sources are in
 docs/sources/corosync.md. Recognisers load this module, so it compiles no pattern.
+
+Each figure that a form accepts is judged, or declared irrelevant in tests/families/figures.py.
 """
 
 from dataclasses import dataclass
@@ -43,6 +45,10 @@ class HealthyForm:
     """Finds what the output lacks although the configuration has it."""
     shows_part: str = _NOTHING
     """The commands that are asked about one link, resource or pool, and so are not compared."""
+    columns: tuple[tuple[str, str], ...] = ()
+    """The titles of a table's optional columns, with their healthy cells."""
+    assumptions: tuple[tuple[str, str], ...] = ()
+    """The start of each line that is healthy only on an assumption, with that assumption."""
     may_be_filtered: bool = False
     """Whether the `required` line sums up the output, so that a filter cannot hide a fault."""
 
@@ -61,6 +67,7 @@ _DRBD_FIELD = (
     r"|(?:node-id|volume|minor|size|read|written|al-writes|bm-writes|upper-pending|lower-pending"
     r"|ap-in-flight|rs-in-flight|received|sent|pending|unacked):\d++)"
 )
+_BUSY_WATCHDOG = r"Identity: Error: Check if hogged by e\.g\. sbd-daemon!"
 _HANA_STATE = r"(?:PRIM|SOK)"
 _ACTIVE_ROLE = r"(?:Started|Masters?|Slaves?|Promoted|Unpromoted)"
 _IN_STATUS = r"(?:\* )?"
@@ -129,11 +136,27 @@ FORMS = (
     ),
     HealthyForm(
         component="corosync",
-        shows="that every ping was answered",
+        shows="that every node has joined",
+        command=r"corosync-cmapctl(?: -b)?(?: runtime\.[\w.]*members\.?)?",
+        sign=r"runtime\.[\w.]*members\.\d",
+        file_name="cmapctl",
+        lines=(
+            r"runtime\.(?:totem\.pg\.mrp\.srp\.)?members\.\d++\.(?:status \(str\) = joined"
+            r"|(?:config_version|join_count) \(\w++\) = \d++"
+            r"|ip \(str\) =(?: r\(\d\) ip\((?!127\.|::1\))[^)]++\))++)",
+        ),
+        required=".* = joined",
+        compare=configured.compare_joined_members,
+        may_be_filtered=True,
+    ),
+    HealthyForm(
+        component="corosync",
+        shows="that every ping was answered within a second",
         command=r"ping6?(?: .*)?",
         sign=r"PING \S+ ?\(",
         lines=(
-            r"PING .*|\d++ bytes from .*|(?:\^C)?(?:--- .* ---)?|(?:rtt|round-trip) .*",
+            r"PING .*|\d++ bytes from (?!.*time=\d{4}).*|(?:\^C)?(?:--- .* ---)?",
+            r"(?:rtt|round-trip) (?!.*[ /]\d{4}).*",
             r"\d++ packets transmitted, \d++ (?:packets )?received, 0% packet loss.*",
         ),
         required=r".* 0% packet loss.*|\d++ bytes from .*",
@@ -219,7 +242,10 @@ FORMS = (
             r"Discovered [1-9]\d*+ watchdog devices:|Available watchdog\(s\):|Driver: .*",
             r"(?:\[\d++\] )?/dev/\S++|Identity: (?:Busy: PID \d++ \(sbd\)|(?!Busy:|Error:).*)",
             r"CAUTION: Not recommended for use with sbd\.",
+            rf"{_BUSY_WATCHDOG}|Identity: Error: device hogged via alias major/minor\?",
         ),
+        assumptions=((_BUSY_WATCHDOG, "this watchdog is busy, and is assumed to be held by sbd"),),
+        compare=configured.compare_watchdog_aliases,
         required=r".*/dev/\S++",
         absent=rf"{_NOT_INSTALLED}|Discovered 0 watchdog devices:",
     ),
@@ -263,6 +289,7 @@ FORMS = (
         command=r"pcs node attribute",
         lines=(
             r"Node Attributes:|\S+:(?: (?:(?:standby|maintenance)=(?:off|false|no|0)"
+            r"|#health[\w.-]*+=(?:\d++|green)"
             r"|pingd=[1-9]\d*+|(?!(?:standby|maintenance|terminate|pingd)=)\w[\w.-]*+=\S*+))++",
         ),
         required=".*",
@@ -292,9 +319,11 @@ FORMS = (
             r"<resource (?=.* failed=\"false\")(?!.* (?:failure_ignored|blocked)=\"true\")"
             r"(?:.* active=\"true\".* managed=\"true\""
             r"|.* target_role=\"[Ss]topped\").*",
+            r"<attribute (?!name=\"pingd\" value=\"0\"|name=\"#health\S* value=\"(?!green|\d)).*",
+            r"<resource_history (?!.* fail-count=\"[^0]).*",
             r"<(?:crm_mon|pacemaker-result|summary|stack|last_update|last_change|cluster_options"
-            r"|(?:nodes|resources)(?:_configured)?|clone|group|node_attributes|attribute|tickets"
-            r"|(?:node|resource|operation)_history|bans?|fence_history)[ />].*",
+            r"|(?:nodes|resources)(?:_configured)?|clone|group|node_attributes|tickets"
+            r"|(?:node|operation)_history|bans?|fence_history)[ />].*",
         ),
         required=".+",
     ),
@@ -325,6 +354,9 @@ FORMS = (
             r"(?:version|srcversion|GIT-hash|Transports \(api:\d++\)): .*|ns:\d++ .* oos:0",
             rf"\d++: cs:Connected ro:{_DRBD_ROLE}/{_DRBD_ROLE} ds:UpToDate/UpToDate [ABC] r-++",
             rf"\d++:\S++ Connected {_DRBD_ROLE}/{_DRBD_ROLE} UpToDate/UpToDate(?: .*)?",
+            # DRBD 9 shortens the states, and counts the nodes that share one.
+            r"\d++:\S++ Connected\([2-9]\*\) (?:(?:Prim|Seco)[a-z]*+(?:\([2-9]\*\))?/?)++ "
+            r"(?:UpToDate\([2-9]\*\)|UpTo[Date]*+(?:/UpTo[Date]*+)++)(?: .*)?",
         ),
         # DRBD 9 has only its version in this file.
         required=r"\d++:.*|version: 9\..*",
@@ -337,13 +369,22 @@ FORMS = (
         command=r"SAPHanaSR-showAttr(?: --sid[ =]\w+)?",
         sign=r"Hosts? .*clone_state|Sites? .*srHook",
         file_name="(?i:showAttr)",
+        columns=(
+            ("maintenance|standby", "false|off|no|0"),
+            ("is.managed", "true"),
+            # A primary records the time, and a secondary has 30 while it may take over.
+            (r"(?:lpa_\w+_)?lpt", r"30|\d{9,}"),
+            ("gra|gsh", r"[\d.]+"),
+            ("srah?", "-"),
+        ),
         lines=(
             rf"(?:Global|Resource) .*\n{_RULE}(?:\n(?!(?:Resource|Sites?|Hosts?) ).*)*+",
             rf"(?:Sites?|Hosts?) .*\n{_RULE}",
             # A site. The status 4 means that its database runs.
-            rf"\S++ {_HANA_STATE}|\S++ (?:\d++ )?4 \S++(?: [a-z_]++| {_HANA_STATE})++ [PS]",
+            rf"\S++ {_HANA_STATE}|\S++ (?:30 |\d{(9,)} )?4 \S++(?: [a-z_]++| {_HANA_STATE})++ [PS]",
             # A host, with its roles, score, site, replication mode and version.
-            r"\S++ (?:PROMOTED|DEMOTED) (?:\d++ )?(?:online )?(?:(?:logreplay|delta_)\w*+ \S++ )?"
+            r"\S++ (?:PROMOTED|DEMOTED) (?:30 |\d{9,} )?(?:online )?"
+            r"(?:(?:logreplay|delta_)\w*+ \S++ )?"
             r"(?:\S++ (?=4:))?(?:4:[PS]:)?(?:(?:master\d?|slave|worker|standby):){3}\w++ "
             rf"(?:[1-9]\d\d?\d?|-1\d{{4}}) \S++(?: (?:[a-z-]++|{_HANA_STATE})(?!\S))*+"
             r"(?: \d[\d.]++(?: \S++)?| [a-z]\S*+)?",
@@ -364,7 +405,7 @@ FORMS = (
             r"legacy|One or more devices are configured to use a non-native block size"
             r"|One or more features are enabled on the pool despite)"
             r".*(?:\n(?!scan:|config:).*){0,8}+",
-            r"(?:scan|remove|expand): .*(?:\n(?!config:).*){0,4}+",
+            r"(?:scan|remove|expand): (?!.* with [1-9]).*(?:\n(?!config:).*){0,4}+",
             r"\S++ ONLINE 0 0 0(?: block size: .*| \((?:un|\d++% )?(?:trim|initializ).*)?",
             r"\S++ AVAIL",
             r"logs|cache|spares|special|dedup|errors: No known data errors",
@@ -378,10 +419,12 @@ FORMS = (
     ),
     HealthyForm(
         component="zfs",
-        shows="that every ZFS pool is online",
+        shows="that every ZFS pool is online and has free space",
         command=r"zpool list(?: -v)?(?: \w\S*)*",
         sign=r"NAME SIZE ALLOC FREE .*HEALTH",
         file_name="zpool",
+        # ZFS keeps up to 1/32 of a pool for itself.
+        columns=(("CAP", r"(?:[1-8]?\d|9[0-5])(?:\.\d+)?%|-"),),
         lines=(r"NAME SIZE .*|.* (?:ONLINE(?: \S++)?|AVAIL)|\w++(?: -)++",),
         required=r".* ONLINE.*",
         absent=rf"{_NOT_INSTALLED}|no pools available",
@@ -446,10 +489,14 @@ FORMS = (
             r"Personalities :.*|unused devices: .*|bitmap: .*|\[[=>.]++\] check = .*",
             # An array waits for the check of another array on the same disks.
             r"(?<=U\]\n)(?:check|resync)=DELAYED(?!(?s:.*)(?:recovery|resync) =)",
-            r"md\w++ : active (?:\(auto-read-only\) )?\w++(?: \w++\[\d++\](?:\([SW]\))?)++",
-            r"\d++ blocks [^\[]*+(?:\[\d++/\d++\] \[U++\])?",
+            r"md\w++ : active (?:\(auto-read-only\) )?\w++(?: [\w-]++\[\d++\](?:\([SW]\))?)++",
+            # A container holds only the metadata of its arrays.
+            r"md\w++ : inactive(?: [\w-]++\[\d++\]\(S\))++\n"
+            r"\d++ blocks super external:(?:imsm|ddf)",
+            r"\d++ blocks [^\[]*+(?:\[(?P<disks>\d++)/(?P=disks)\] \[U++\])?",
         ),
         required="Personalities :.*",
+        compare=configured.compare_raid_containers,
         absent=_NOT_INSTALLED,
     ),
 )
@@ -462,6 +509,7 @@ SERVICES_SIGN = (
     r"Loaded: .*\n(?:.*\n){0,6}Active: |Unit \S++ could not be found"
     r"|\A(?:(?:active|inactive|failed|activating)\n?)++\Z"
 )
+UNIT_STATUS_SIGN = r"Active: [a-z]++ \(|Unit \S++ could not be found"
 SERVICES: dict[str, Component] = {
     "corosync": "corosync",
     "corosync-qdevice": "qdevice",

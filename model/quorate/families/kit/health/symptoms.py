@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import PurePath
 
 from quorate.errors import Place
+from quorate.families.kit.health.columns import without_columns
 from quorate.families.kit.health.configured import Configured
 from quorate.families.kit.health.forms import (
     SERVICES,
@@ -57,6 +58,8 @@ class Symptom:
     expected: str
     place: Place
     says_absent: bool = False
+    assumption: str = ""
+    """What makes the line healthy after all, although the output does not show it."""
 
     @property
     def text(self) -> str:
@@ -88,10 +91,14 @@ class HealthOutput:
 
     def symptoms(self, configured: Configured) -> Iterator[Symptom]:
         """Yield what is not healthy."""
-        lines = plain_lines(self.output.text)
         if self.form is None:
-            yield from self._service_symptoms(lines)
+            yield from self._service_symptoms(plain_lines(self.output.text))
             return
+        text, unhealthy_rows = without_columns(self.output.text, self.form.columns)
+        if unhealthy_rows:
+            yield Symptom(self.form.component, self.form.shows, self._place(unhealthy_rows[0]))
+            return
+        lines = plain_lines(text)
         lines = {offset: line for offset, line in lines.items() if not _CAPTION.fullmatch(line)}
         form, lines = self.form, _of_cluster(lines, configured.cluster_name)
         plain = "\n".join(lines.values())
@@ -107,6 +114,9 @@ class HealthOutput:
             offset = [*lines][plain.count("\n", 0, position)] if lines and position >= 0 else None
             says_absent = bool(re.fullmatch(form.absent, plain))
             yield Symptom(form.component, expected, self._place(offset), says_absent)
+        for start, assumption in form.assumptions:
+            if rows := [offset for offset, line in lines.items() if re.match(start, line)]:
+                yield Symptom(form.component, expected, self._place(rows[0]), assumption=assumption)
 
     @property
     def hides_other_status(self) -> bool:
@@ -126,7 +136,7 @@ class HealthOutput:
     def disabled_place(self) -> Place | None:
         """The first line that shows that one of the cluster's services does not start at boot."""
         lines = plain_lines(self.output.text) if self.form is None else {}
-        for unit, state, offset in _service_states(_program(self.output.command), lines):
+        for unit, state, offset in service_states(_program(self.output.command), lines):
             if state == "disabled" and unit.partition(".")[0] in _STARTED_AT_BOOT:
                 return self._place(offset)
         for offset, line in lines.items():
@@ -145,7 +155,7 @@ class HealthOutput:
         return Place(self.source, self.output.line + offset)
 
     def _service_symptoms(self, lines: dict[int, str]) -> Iterator[Symptom]:
-        for unit, state, offset in _service_states(_program(self.output.command), lines):
+        for unit, state, offset in service_states(_program(self.output.command), lines):
             name = re.split(r"[@.]", unit)[0]
             is_optional = unit and name not in SERVICES
             if state in _HEALTHY_STATES or (is_optional and state in _IDLE_STATES):
@@ -192,7 +202,7 @@ def _of_cluster(lines: dict[int, str], name: str) -> dict[int, str]:
     return kept
 
 
-def _service_states(command: str, lines: dict[int, str]) -> Iterator[tuple[str, str, int | None]]:
+def service_states(command: str, lines: dict[int, str]) -> Iterator[tuple[str, str, int | None]]:
     """Yield each unit with its state and the offset of its line. Unknown parts are empty."""
     typed = re.fullmatch(SHOWS_SERVICES, command)
     words = (typed["units"] or typed["unit"] or "").split() if typed else []

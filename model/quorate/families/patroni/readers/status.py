@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.deployment.reading import Reading, Text
+from quorate.families.deployment.units import check_units
 from quorate.families.deployment.values import (
     Value,
     from_yaml,
@@ -69,6 +70,7 @@ class Status:
 
 
 def read_status(reading: Reading, file: Text) -> Status:
+    check_units(reading)
     rows, scopes = [], set(re.findall(r"[Cc]luster: (\S+)", file.text))
     entries = [*_entries(file)]
     timelines = {row["TL"].text for row in entries if row["Role"].text == "Leader"}

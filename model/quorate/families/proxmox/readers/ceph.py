@@ -80,6 +80,8 @@ class CephFiles:
     pools: dict[str, tuple[Pool, str]] = field(default_factory=dict)
     flagged_pools: dict[str, Place] = field(default_factory=dict)
     osds: list[_Osd] = field(default_factory=list)
+    unused_osds: dict[str, Place] = field(default_factory=dict)
+    """For each host without data, the place of an OSD that is out or has no weight."""
     rules: dict[str, tuple[_Take, ...]] = field(default_factory=dict)
     doubt: NotModelled | None = None
     caveat: tuple[str, Place] | None = None
@@ -181,6 +183,8 @@ def read_ceph(files: Mapping[str, File], machines: Machines, report: Report) -> 
             result.caveat = not_shown("that Ceph serves data from all its OSDs", place), place
     result.rules = dict(_rules(files.get("ceph-rules.txt", File())))
     _read_tree(files.get("ceph-osds.txt", File()), result)
+    if result.unused_osds:
+        report.places["unused-osd"] = next(iter(result.unused_osds.values()))
     monitors = [*_dumped_monitors(dump, ini)]
     for name, read in {"pools": result.pools, "osds": result.osds, "monitors": monitors}.items():
         if (file := files.get(f"ceph-{name}.txt")) and file.text.strip() and not read:
@@ -395,13 +399,18 @@ def _read_tree(file: File, result: CephFiles) -> None:
                 raise InputError(reason, place)
             unlisted += 0 if above else weight
             above.append((column, words[-2], words[-1]))
-        elif weight:
+            continue
+        if not (weight and reweight) and above:
+            result.unused_osds.setdefault(above[-1][2], replace(place, key=f"osd.{words[0]}"))
+        if weight:
             weights.append(weight)
             if reweight and "up" in words:
                 result.osds.append(_Osd(words[1], {kind: name for _, kind, name in above}))
             elif reweight:
                 reason = "an OSD is down but not out, so some data lacks a copy now"
                 result.caveat = f"{reason}; check again when Ceph has recovered", place
+    for osd in result.osds:
+        result.unused_osds.pop(osd.buckets.get("host", ""), None)
     if weights and unlisted - sum(weights) > min(weights) / 2:
         reason = (
             "the weights show that this tree lacks OSDs; save the complete output of ceph osd tree"

@@ -35,6 +35,9 @@ from quorate.families.proxmox.readers.syntax import File, Report, Section
 from quorate.families.proxmox.rules import members, with_dropped
 from quorate.text import written
 
+_GROWING = ("zfspool", "rbd", "cephfs", "nfs", "cifs", "glusterfs")
+"""Replicas and thin disks need free space, whereas LVM or a LUN may be fully allocated."""
+
 
 @dataclass(frozen=True)
 class Sources:
@@ -104,7 +107,9 @@ def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Co
         )
         for rule in ha.read_rules(sources.file("rules.cfg"), resources, groups, report)
     ]
-    enabled, disabled = replications(jobs, given.job_statuses, guests, cluster.names, report)
+    enabled, disabled = replications(
+        jobs, given.job_statuses, guests, cluster.names, report, ages=given.replica_ages
+    )
     try:
         config = Config(
             with_bonds(_with_device_placed(machines, report), given.interfaces),
@@ -185,14 +190,26 @@ def _inactive_storages(
     given: Shown, storages: Mapping[str, Storage]
 ) -> Iterator[tuple[str, Remark]]:
     for (_, node), file in given.storage_statuses.items():
-        rows = {words[0]: (words[2:3], at) for at, line in file.lines() if (words := line.split())}
+        rows = {words[0]: (words[2:], at) for at, line in file.lines() if (words := line.split())}
         for name, storage in storages.items():
-            state, place = rows.get(name, ([], Place(file.source, file.first)))
+            cells, place = rows.get(name, ([], Place(file.source, file.first)))
+            state = cells[:1]
             is_expected = storage.nodes is None or node in storage.nodes
             is_fine = state == ["active"] or (not is_expected and state in ([], ["disabled"]))
             if not is_fine and (storage.shared or storage.type == "zfspool"):
                 reason = f"the storage {name} is not active on a node; check again when it is"
                 yield name, Remark(NoteKind.UNSUPPORTED, reason, place)
+            elif state == ["active"] and storage.type in _GROWING and _is_full(cells[1:4]):
+                reason = f"the storage {name} is full on a node, so writes to it fail; free space"
+                yield name, Remark(NoteKind.UNSUPPORTED, reason, place)
+
+
+def _is_full(sizes: list[str]) -> bool:
+    """Whether the columns Total, Used and Available of pvesm status leave at most 1%."""
+    if len(sizes) < 3 or not all(map(str.isdecimal, sizes)):
+        return False
+    total, used, available = map(float, sizes)
+    return total > 0 and min(available, total - used) <= total / 100
 
 
 def _resources(sources: Sources, report: Report) -> dict[str, Section]:

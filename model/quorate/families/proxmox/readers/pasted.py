@@ -4,6 +4,7 @@ import json
 import re
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
 from pathlib import Path
 
 from quorate.checker.files import read_text, shown
@@ -25,6 +26,7 @@ from quorate.families.proxmox.readers.layout import FILES, GUEST_FOLDERS, HA_FIL
 from quorate.families.proxmox.readers.mounts import MountTable
 from quorate.families.proxmox.readers.storage import JobStatus
 from quorate.families.proxmox.readers.syntax import File, Section
+from quorate.families.proxmox.readers.times import times_in
 from quorate.families.proxmox.settings import RULE_TYPES, exists
 from quorate.families.proxmox.value_types import NODE, items
 
@@ -84,6 +86,9 @@ _COMMANDS = re.compile(
 )
 _OF_REPORT = re.compile(r"(?m)^[ \t]*+(?:==== .*====|# output '.*file\(s\)|Process .*OK)[ \t]*$")
 _STATUS_LINE = re.compile(r"(?m)^(?:quorum (?:OK|No)|(?:master|lrm|service) \S+ \(|fencing \w).*")
+_DATE = re.compile(r"date(?: -R| -I\w*| --(?:iso|rfc)\S*| ['\"]?\+.*)?")
+_CLOCK_LINE = re.compile(r"(?m)^(?:(?:Date:|master|lrm) .*|[0-9]++-[0-9]++(?:[ \t]++\S++){3})")
+"""In pvecm status, in ha-manager status, and in pvesr status up to the column LastSync."""
 _NO_FILE = re.compile(
     r"\w+: /etc/pve/(?:(?:ha|sdn)/\w+\.cfg|(?:replication|datacenter)\.cfg|ceph\.conf"
     r"|ha/manager_status|sdn/\.running-config): "
@@ -96,6 +101,12 @@ def _as_section(rule: dict[str, object]) -> str:
     lines = [f"{rule['type']}: {rule['rule']}"]
     lines += (f"\t{key} {value}" for key, value in rule.items() if key not in derived)
     return "\n".join(lines) + "\n\n"
+
+
+def _pause(last_run: datetime, next_sync: str, duration: str) -> timedelta:
+    seconds = re.match("[0-9]{1,12}", duration)
+    next_run = next(times_in(next_sync), last_run)
+    return max(next_run - last_run, timedelta(seconds=int(seconds[0]) if seconds else 0))
 
 
 @dataclass
@@ -123,6 +134,23 @@ class Shown:
     mounts: list[MountTable] = field(default_factory=list)
     interfaces: dict[str, str] = field(default_factory=dict)
     """The text of /etc/network/interfaces and its included files, by node."""
+    times: list[tuple[str, str, datetime]] = field(default_factory=list)
+    """The times that the outputs show to have passed, each with its file and node."""
+
+    @property
+    def replica_ages(self) -> dict[str, timedelta]:
+        """By job, the age that its replica has at least reached, or reaches before the next run."""
+        ages = {}
+        for node, status in self.job_statuses.items():
+            own = status.place.source, "" if node.startswith("?") else node
+            for name, last_run in status.last_runs.items():
+                # Another output may have been saved later, or in another time zone.
+                spans = (
+                    time - last_run - timedelta(days=0 if (source, host) == own else 1)
+                    for source, host, time in self.times
+                )
+                ages[name] = max([status.pauses[name], *spans])
+        return ages
 
     @property
     def has_no_rules(self) -> bool:
@@ -158,6 +186,9 @@ class Shown:
         text = "" if _NO_FILE.fullmatch(output.text.strip()) else output.text
         file = File(source, text, output.line, is_pasted=True)
         path = re.fullmatch(rf"{SHOWS_FILE}(\S+)", command)
+        clocks = [text] if _DATE.fullmatch(command) else _CLOCK_LINE.findall(text)
+        if latest := max(times_in("\n".join(clocks)), default=None):
+            self.times.append((source, output.host, latest))
         if name := _FILE_OF.get(command) or (path and _PATHS.get(path[1])):
             self._add_whole(name, file, output.host)
         elif command in {"qm list", "pct list"}:
@@ -247,8 +278,13 @@ class Shown:
             values = dict[str, object]()
             match line.split():
                 case [name, "Yes" | "No" as enabled, target, last_sync, *rest]:
-                    is_fine = last_sync != "-" and rest[2:] in (["0", "OK"], ["0", "SYNCING"])
-                    status.jobs[name] = is_fine and enabled == "Yes", place
+                    is_fine = rest[2:] in (["0", "OK"], ["0", "SYNCING"])
+                    if is_fine and (last_run := next(times_in(last_sync), None)):
+                        status.last_runs[name] = last_run
+                        status.pauses[name] = _pause(last_run, *rest[:2])
+                    status.jobs[name] = name in status.last_runs and enabled == "Yes", place
+                    if name in self.jobs and "schedule" in self.jobs[name].values:
+                        continue  # pvesr list has also shown the schedule.
                 case [name, target, *schedule, _, "yes" | "no" as enabled]:
                     values["schedule"] = " ".join(schedule)
                 case _:

@@ -3,7 +3,8 @@
 import posixpath
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
@@ -22,6 +23,7 @@ from quorate.families.proxmox.readers.syntax import (
     sections,
     why_unknown,
 )
+from quorate.families.proxmox.readers.times import allowed_age
 from quorate.families.proxmox.value_types import JOB_ID, STORAGE_NAME
 from quorate.text import written
 
@@ -45,6 +47,9 @@ class JobStatus:
 
     place: Place
     jobs: dict[str, tuple[bool, Place]]
+    last_runs: dict[str, datetime] = field(default_factory=dict)
+    pauses: dict[str, timedelta] = field(default_factory=dict)
+    """The time from the start of each job's last run until its next run can start."""
 
 
 @dataclass(frozen=True)
@@ -301,6 +306,8 @@ def replications(
     guests: Mapping[str, Guest],
     nodes: tuple[str, ...],
     report: Report,
+    *,
+    ages: Mapping[str, timedelta],
 ) -> tuple[list[Replication], dict[str, Replication]]:
     """The replications that the jobs set up, and those of the disabled jobs by name."""
     enabled, disabled = [], {}
@@ -320,6 +327,8 @@ def replications(
         if not (works or job.is_on("disable") or "remove_job" in job.values):
             reason = "a replication job fails or has never run, so its replica may be missing"
             report.unknown(place, reason, guest.id, scope="start")
+        elif works and not job.is_on("disable") and job.name in ages:
+            _check_age(job, ages[job.name], guest, place, report)
         if target == guest.node:
             # A recovery has moved the guest, and the next run turns the job round (S4).
             target = job.values.get("source", target)
@@ -340,3 +349,13 @@ def replications(
             report.places.setdefault(f"replication.{guest.id}", job.place)
             enabled.append(replication)
     return enabled, disabled
+
+
+def _check_age(job: Section, age: timedelta, guest: Guest, place: Place, report: Report) -> None:
+    # Unlike replication.cfg, pvesr status does not omit the schedule because it is the default.
+    schedule = "" if job.place == place else job.value(settings.JOB, "schedule")
+    if age > allowed_age(schedule):
+        span = f"{age.days} days" if age.days > 1 else f"{age // timedelta(hours=1)} hours"
+        reason = f"the replication job {job.name} has a gap of {span}, so its replica is stale"
+        remedy = "check pvescheduler, and save all statuses again"
+        report.unknown(place, f"{reason}; {remedy}", guest.id, scope="start")

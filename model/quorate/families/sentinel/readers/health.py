@@ -37,6 +37,8 @@ INDICATORS = (
     Indicator("loading async_loading", "0", "a server is still loading its data"),
     Indicator("master_link_status", "up", "a replica's link to the master is down"),
     Indicator("master_sync_in_progress", "0", "a replica's link to the master is down"),
+    # A master pings every 10 s, and a replica gives up after 60 s.
+    Indicator("master_last_io_seconds_ago", r"-1|[1-5]?\d", "a replica's master has gone silent"),
     Indicator("master_failover_state", "no-failover", "a server is handing over to a replica"),
     Indicator("sentinel_tilt", "0", "a sentinel is in TILT mode, where it starts no failover"),
     Indicator("sentinel_simulate_failure_flags", "0", "a sentinel is set to crash in a failover"),
@@ -53,6 +55,10 @@ INDICATORS = (
 )
 _INDICATOR_OF = {name: indicator for indicator in INDICATORS for name in indicator.names.split()}
 
+MOST_BEHIND = 64 * 2**20
+"""By default, a master drops a replica that stays this many bytes behind for a minute."""
+FAR_BEHIND = f"a replica is over {MOST_BEHIND >> 20} MB behind, which a failover to it would lose"
+
 HEALTH_SECTIONS = ("Persistence", "Replication", "Sentinel", "Cluster")
 _STATISTICS_SECTIONS = re.compile(
     "Clients|Memory|Stats|CPU|Threads|(?:Command|Error|Latency)stats|Keyspace|Keysizes|Hotkeys"
@@ -67,7 +73,7 @@ _NUMBERS = (
     "aof_*_time_sec aof_rewrites aof_*_size aof_*buffer_length aof_pending_* aof_delayed_fsync "
     # Replication
     "connected_slaves min_slaves_good_slaves *_repl_offset repl_backlog_* master_port "
-    "master_last_io_seconds_ago master_link_*_since_seconds master_sync_*_bytes master_sync_perc "
+    "master_link_*_since_seconds master_sync_*_bytes master_sync_perc "
     "master_sync_last_io_seconds_ago master_*_sync_attempts master_client_io_thread "
     "total_disconnect_time_sec slave_priority slave_read_only replica_announced "
     "replica*_buffer_size replica*_buffer_peak replicas_waiting_psync "
@@ -87,10 +93,12 @@ _TEXTS = (
 _ENTRY_VALUES = {
     "name ip flags role-reported master-link-status master-host voted-leader notification-script "
     "client-reconfig-script": ".*",
-    "port link-pending-commands link-refcount down-after-milliseconds info-refresh "
+    "port link-refcount down-after-milliseconds "
     "role-reported-time config-epoch num-slaves num-other-sentinels quorum failover-timeout "
     "parallel-syncs master-port slave-priority slave-repl-offset replica-announced "
-    "last-hello-message voted-leader-epoch": r"-?\d+",
+    "voted-leader-epoch": r"-?\d+",
+    "link-pending-commands": r"-?\d{1,2}",  # At 100, a sentinel stops sending.
+    "info-refresh last-hello-message": r"[1-5]?\d{1,4}",  # These are due every 10 s and 2 s.
     "runid": ".+",
     "master-link-down-time": "0",
     "last-ping-sent last-ok-ping-reply last-ping-reply": r"\d{1,4}",  # Pings are 1,000 ms apart.
@@ -126,6 +134,8 @@ def check_fields(reading: Reading, fields: Collection[Field]) -> None:
             reading.unknown_status(value.place, "INFO", id="cannot-save")
         else:
             reading.unknown_status(value.place, "INFO", id="not-ready")
+    if "role" in info and info["role"].text == "master":
+        _check_replicas(reading, info)
     is_full = _reaches(info, "used_memory", "maxmemory")
     if is_full and "maxmemory_policy" in info and info["maxmemory_policy"].text == "noeviction":
         problem = "a server has reached maxmemory, so it refuses writes"
@@ -133,6 +143,20 @@ def check_fields(reading: Reading, fields: Collection[Field]) -> None:
     if _reaches(info, "connected_clients", "maxclients"):
         problem = "a process has reached maxclients, so it refuses new connections"
         reading.unhealthy(info["connected_clients"].place, problem, id="not-ready")
+
+
+def _check_replicas(reading: Reading, info: Mapping[str, Value]) -> None:
+    """Compare the figures that a master reports about its replicas."""
+    numbers = {name: float(value.text) for name, value in info.items() if value.text.isdecimal()}
+    links = [value for name, value in info.items() if re.fullmatch(r"slave\d+", name)]
+    for link in links:
+        offset = re.search(r"online,offset=(\d+)", link.text)
+        if offset and numbers.get("master_repl_offset", 0) - float(offset[1]) > MOST_BEHIND:
+            reading.unhealthy(link.place, FAR_BEHIND, id="not-ready")
+    for name in ("connected_slaves", "min_slaves_good_slaves"):
+        if name in numbers and numbers[name] < len(links):
+            problem = f"the master's {name} does not count all its replicas"
+            reading.unhealthy(info[name].place, problem, id="not-ready")
 
 
 def _is_neutral(section: str, name: str, text: str) -> bool:

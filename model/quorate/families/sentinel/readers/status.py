@@ -9,10 +9,13 @@ from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.deployment.hosts import TOP, remote
 from quorate.families.deployment.reading import ALL, WRITES, Reading, Text
+from quorate.families.deployment.units import check_units
 from quorate.families.deployment.values import Value, lines_of
 from quorate.families.kit.machines import same_machine
 from quorate.families.kit.runs import named
 from quorate.families.sentinel.readers.health import (
+    FAR_BEHIND,
+    MOST_BEHIND,
     Field,
     check_entry_fields,
     check_fields,
@@ -24,8 +27,19 @@ from quorate.families.sentinel.recognition import SentinelFiles
 from quorate.families.sentinel.settings import ASKED, SETTINGS
 from quorate.text import number_of
 
-_ASKS_ABOUT = re.compile(r"""(?i)sentinel (?:replicas|slaves|sentinels|ckquorum) ["']?([^\s"']+)""")
-_KINDS = ("sentinel output", "ckquorum", "redis info", "redis role", "no connection", "config get")
+_ASKS_ABOUT = re.compile(
+    r"""(?i)sentinel (?:replicas|slaves|sentinels|ckquorum|get-master-addr-by-name) """
+    r"""["']?([^\s"']+)"""
+)
+_KINDS = (
+    "sentinel output",
+    "ckquorum",
+    "redis info",
+    "redis role",
+    "no connection",
+    "config get",
+    "master address",
+)
 _PROMPT = re.compile(r"[ \t]*+(\S+):(\d+)(?:\[\d+\])?> ?(.*)")
 _PASSWORD_WARNING = re.compile(r"(?m)^[ \t]*+Warning: Using a password with '-a'.*")
 _CKQUORUM = re.compile(
@@ -47,6 +61,8 @@ class Status:
     usable: list[tuple[int, bool, Place]] = field(default_factory=list)
     """For each CKQUORUM, the number of usable sentinels and whether the answer was OK."""
     infos: list[tuple[Sequence[Field], Setup | None, Place]] = field(default_factory=list)
+    offsets: dict[str, dict[float, Place]] = field(default_factory=dict)
+    """By file, the replicas' offsets that SENTINEL REPLICAS lists."""
 
     def take(self, kind: str) -> Iterator[Text]:
         """The outputs of this kind, except those that ask about another master."""
@@ -60,6 +76,9 @@ class Status:
         for text in self.reading.take(*_KINDS):
             for reply in _replies(text):
                 self.reading.put_back(reply)
+        check_units(self.reading)
+        for text in self.take("master address"):
+            self._check_master_address(text, setups)
         for text in self.take("ckquorum"):
             for line in lines_of(text.text, text.source):
                 if found := _CKQUORUM.fullmatch(line.text):
@@ -92,13 +111,31 @@ class Status:
         ]
         return [*running.values()]
 
+    def _check_master_address(self, text: Text, setups: Sequence[Setup]) -> None:
+        """The reply to GET-MASTER-ADDR-BY-NAME must name the master that the files monitor."""
+        words = [*filter(None, _words(text.text))]
+        if len(words) != 2 or (text.command and not _ASKS_ABOUT.search(text.command)):
+            self.reading.put_back(text)
+            return
+        host, port = words
+        aliases = [host]
+        for setup in setups:
+            if any(same_machine(host, own) for own in (*remote(setup.addresses), setup.home)):
+                aliases += (*remote(setup.addresses), setup.home)
+        masters = (d for setup in setups for d in setup.every("sentinel.monitor", self.group))
+        addresses = [master[0].text for master in masters if master[1].text == port]
+        if not any(same_machine(alias, address) for alias in aliases for address in addresses):
+            problem = "a sentinel reports a master address that its files do not show"
+            self.not_ready(place_of(text), f"{problem}; copy the files again")
+
     def _role_as_info(self, text: Text) -> Text:
         """Write the reply to ROLE or PING as the fields of an INFO."""
         role, *words = filter(None, _words(text.text.replace("(integer) ", "")))
         fields = []
         if role == "master":
-            replicas = range(len(words[1:]) // 3)  # ROLE lists only those that are online.
-            fields = ["role:master", *(f"slave{n}:state=online" for n in replicas)]
+            replicas = enumerate(words[3::3])  # ROLE lists only those that are online.
+            fields = ["role:master", *(f"master_repl_offset:{offset}" for offset in words[:1])]
+            fields += (f"slave{n}:state=online,offset={offset}" for n, offset in replicas)
             is_complete = all(re.fullmatch(r"\d+", word) for word in words[::3])
             is_complete &= len(words) % 3 == 1 or words[1:] == ["(empty array)"]
         elif is_complete := role == "slave" and len(words) == 4:
@@ -178,6 +215,12 @@ class Status:
             self.not_ready(place, text)
         else:
             check_entry_fields(self.reading, entry, place)
+            if entry.get("slave-repl-offset", "").isdecimal():
+                offsets = self.offsets.setdefault(place.source, {})
+                offsets[float(entry["slave-repl-offset"])] = place
+                # A sentinel may have asked the replicas 10 s apart.
+                if max(offsets) - min(offsets) > 10 * MOST_BEHIND:
+                    self.not_ready(offsets[min(offsets)], FAR_BEHIND)
 
     def compare_votes(self, sentinels: int) -> None:
         """Compare CKQUORUM with the number of sentinels that count as running (V17)."""

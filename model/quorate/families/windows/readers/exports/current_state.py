@@ -30,7 +30,7 @@ _OF_NODES: Healthy = {
 }
 # The two flags that a healthy virtual machine sets, for its heartbeat and its application.
 _OF_GROUPS: Healthy = {"StatusInformation": ("0", "512", "1024", "1536")}
-_OF_RESOURCES: Healthy = {"StatusInformation": ("0", "256", "512", "768")}
+_OF_RESOURCES: Healthy = {"StatusInformation": ("0", "128", "256", "384")}
 
 
 def note_current_state(export: Export, idle: frozenset[str], draft: Draft) -> None:

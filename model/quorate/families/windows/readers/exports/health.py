@@ -90,6 +90,9 @@ def _problem(record: Record) -> str | None:
         del healthy["OperationalStatus"]
     if not record.has("CanPool"):
         del healthy["Usage"]  # Pools and volumes have a property of this name too.
+    if record.uncut("BlockRedirectedIOReason") == "VolumeReplicationEnabled":
+        # Storage Replica sends all writes through the volume's owner.
+        healthy["StateInfo"] = (*healthy["StateInfo"], "BlockRedirected")
     name = unhealthy_property(record, healthy)
     return name and f"{name} is not {healthy[name][0]}"
 

@@ -1,0 +1,37 @@
+"""Judges what systemctl shows about the services of a database cluster."""
+
+import re
+
+from quorate.errors import Place
+from quorate.families.deployment.reading import SURVIVAL, Reading
+from quorate.families.kit.health.forms import SHOWS_SERVICES
+from quorate.families.kit.health.recognition import plain_lines
+from quorate.families.kit.health.symptoms import service_states
+
+_DAEMON = re.compile("etcd|patroni|redis|valkey|sentinel|consul|zookeeper|kubelet|docker|^$")
+"""Any other unit may be inactive, as that of PostgreSQL is if Patroni starts the server."""
+_LOGGED = re.compile(r"\S.{0,40}? \d\d:\d\d:\d\d \S++ (?!systemd\[1\]: Start)\S+\[\d++\]:")
+
+
+def check_units(reading: Reading) -> None:
+    """Report each unit that is not healthy."""
+    for text in reading.take("unit status"):
+        is_chained = re.search("[;&]", text.command.replace("2>&1", ""))
+        if text.command and (is_chained or not re.fullmatch(SHOWS_SERVICES, text.command)):
+            reading.put_back(text)
+            continue
+        lines = plain_lines(text.text)
+        for unit, state, offset in service_states(text.command.partition(" |")[0], lines):
+            has_exited = offset is not None and "(exited)" in lines[offset]
+            daemon = _DAEMON.search(unit)
+            is_running = state == "active" and not has_exited
+            if not is_running and (daemon or state not in {"active", "inactive"}):
+                place = Place(text.source, text.command_line if offset is None else offset + 1)
+                name = (daemon and daemon[0]) or "a service"
+                reading.unhealthy(
+                    place, f"systemctl does not show {name} as running; check its log"
+                )
+        if any(map(_LOGGED.match, lines.values())):
+            reading.condition(SURVIVAL, "the log in systemctl status shows no lasting fault")
+        if any(map(_DAEMON.search, re.findall(r"/([\w@-]++)\.service; disabled", text.text))):
+            reading.condition(SURVIVAL, "the disabled services are started after each reboot")
