@@ -319,6 +319,9 @@ SENTINEL = {
         "masterauth": REDIS.sub(r"(?s)(replica-announce-ip cache1.*)masterauth \S+", r"\1"),
         "denied-command": REDIS.add("*/redis.conf", 'rename-command CONFIG ""'),
         "redis-startup": REDIS.add("*/redis.conf", "loglevel info"),
+        "chained-replica": example("sentinel-three-hosts").add(
+            "cache3/redis.conf", "replicaof cache2 6379"
+        ),
         "redis-link": REDIS.add("*/redis.conf", "bind-source-addr 127.0.0.1"),
         "protected-mode": REDIS.sub(".*change-me"),
         "host-names": REDIS.sub("sentinel resolve-hostnames yes"),
@@ -633,6 +636,9 @@ COMMON = {
     (NO_PROOF, CRASH): {
         "unchecked-requirement": TRIO.add("given.with.toml", "survives.availability = 99.9"),
         "rejected-value": TRIO.sub("version: 2", "version: 2\ntoken: 5s"),
+        "members-conflict": example("pacemaker-sap-hana.crm").add(
+            "*.crm", "root@hana2:~# cat /etc/sysconfig/sbd\nSBD_DEVICE=/dev/sdz"
+        ),
         "empty-file": CEPH.add("ha-status.txt", ""),
         "other-cluster": CEPH.add(
             "windows.toml", 'nodes = ["A"]\n[quorum]\nmode = "node-majority"'

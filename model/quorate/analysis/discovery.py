@@ -35,6 +35,7 @@ from quorate.checker.notes import NoteKind
 from quorate.checker.settings_files import is_settings_file, named_after, settings_of
 from quorate.errors import InputError, Place
 from quorate.families import BUILT_IN, BUILT_ON
+from quorate.families.corosync.recognition import copies_on_nodes
 from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.deployment.ansible.recognition import is_playbook
 from quorate.families.deployment.compose.recognition import variants_among
@@ -358,7 +359,10 @@ def _covers(whole: Found, part: Found, parts: Sequence[Found]) -> bool:
         return not (is_cluster and any(_are_apart(whole, part, one) for one in others))
     if family == "pacemaker" and any(cib.parent != whole.path for cib in cibs_in(whole.path)):
         return part.nodes <= whole.nodes  # A support archive has a copy from each node.
-    rivals = [one for one in parts if one.family == part.family]
+    copies = copies_on_nodes(whole.path) if part.family == "corosync" else []
+    if part.path in copies:
+        return bool(part.nodes & whole.nodes)  # The reader has compared the nodes' copies.
+    rivals = [one for one in parts if one.family == part.family and one.path not in copies]
     if len(rivals) == 1:
         is_same = part.nodes <= whole.nodes
         return (is_same or part.family == family) if is_at_top else is_same and bool(part.nodes)

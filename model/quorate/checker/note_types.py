@@ -227,6 +227,16 @@ COMMON_NOTES = {
         NoEffect("the model uses the same value as the program"),
         "Use one of the values that the message lists.",
     ),
+    "members-differ": NoteType(
+        "The members have different values for a setting that is not meant to be per member.",
+        NoEffect("the model uses each member's own value, or does not depend on the setting"),
+        "Use one value on all members, or accept the note if the difference is intended.",
+    ),
+    "members-conflict": NoteType(
+        "The members differ in a setting that the proofs assume to be the same everywhere.",
+        Undecided(EVERY_PROPERTY, "the running members agree on the settings that differ here"),
+        "Use one value on all members, and collect their files again.",
+    ),
     "unusual-timer": NoteType(
         "A timer differs from its default by a factor of 100 or more.",
         NoEffect("the models have no clocks, and the estimated waits use the value as written"),

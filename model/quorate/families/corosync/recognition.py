@@ -48,6 +48,21 @@ def texts_in(folder: Path) -> list[Path]:
     return [p for p in entries if p.name[0] != "." and p.suffix != ".toml" and os.path.isfile(p)]
 
 
+def is_node_in(name: str, configuration: Path) -> bool:
+    """Whether corosync.conf or a CIB has a node with this name, in any domain."""
+    short = name if name[:1].isdigit() else name.partition(".")[0]
+    start = rb'(?im)(?:\b(?:name|ring\d_addr): *|uname="|^node (?:\d+: )?)'
+    pattern = start + re.escape(os.fsencode(short)) + rb"(?![\w-])"
+    return bool(short and re.search(pattern, head_of(configuration)))
+
+
+def copies_on_nodes(folder: Path) -> list[Path]:
+    """The copies of corosync.conf in the subfolders that are named after their nodes."""
+    places = ("", "corosync/", "etc/corosync/")
+    paths = sorted(path for place in places for path in folder.glob(f"*/{place}corosync.conf"))
+    return [path for path in paths if is_node_in(path.relative_to(folder).parts[0], path)]
+
+
 def shows_votes(path: Path) -> bool:
     """The file has corosync.conf or a status."""
     head = with_rest(path, head_of(path))

@@ -15,6 +15,7 @@ from quorate.families.corosync.value_types import (
     TLS,
     number,
 )
+from quorate.families.kit.agreement import Agreement
 from quorate.families.kit.settings import (
     Default,
     Entry,
@@ -175,6 +176,27 @@ SETTINGS = SettingsTable[Literal["all"]](
         Default("totem.token", "3000", since=(3, 1)),
         Default("totem.token_coefficient", "650"),
     ),
+)
+
+AGREEMENT = Agreement(
+    SETTINGS,
+    per_member="logging.* uidgid.* nozzle.* system.* qb.* resources.* *.heuristics.exec_* "
+    + within("totem", "nodeid keyfile crypto_model token_warning interface.bindnetaddr"),
+    checked_elsewhere="totem.secauth totem.interface.*number",
+    essential="quorum.device.net.port "  # S9
+    + within("totem", "config_version key ip_version *.mcast* *.broadcast *.knet_transport"),
+    reads_one_copy=True,
+    defaults={
+        "quorum.device.net.port": "5403",
+        "totem.version": "2",
+        "totem.join": "50",
+        "totem.token_retransmits_before_loss_const": "4",
+        "totem.link_mode": "passive",
+        "totem.rrp_mode": "none",
+        "totem.netmtu": "1500",
+        "totem.knet_compression_model": "none",
+        "totem.interface.knet_transport": "udp",
+    },
 )
 
 

@@ -11,6 +11,7 @@ from quorate.families.deployment.records import readable
 from quorate.families.deployment.storage import is_in_memory
 from quorate.families.deployment.value_types import COUNT, FLAG, POSITIVE
 from quorate.families.deployment.values import Value, has_placeholder
+from quorate.families.kit.agreement import Agreement, MemberSettings
 from quorate.families.kit.settings import (
     NESTED_VALUE,
     Cause,
@@ -118,6 +119,25 @@ class Doubts:
         """Record an assumption about missing settings, on which all verdicts depend."""
         self.condition(WRITES, what)
         self.note(NoteKind.ASSUMED, self.place, f"all results assume that {what}", id="unseen-file")
+
+    def compare(self, agreement: Agreement, members: Sequence[MemberSettings]) -> None:
+        """Report differing settings, except templates and lines that already have a finding."""
+        findings = [(own.place, own.reason) for own in self.unmodelled]
+        for warning in (note for note in self._notes if note.kind is NoteKind.WARNING):
+            findings += ((place, warning.text) for place in (warning.place, *warning.other_places))
+
+        def comparable(name: str, text: str | None, place: Place) -> str | None:
+            key = name.rpartition(".")[2]
+            is_reported = any(place == line and key in finding for line, finding in findings)
+            is_skipped = is_reported or has_placeholder(text or "")
+            return None if is_skipped and not agreement.is_essential(name) else text
+
+        remaining = []
+        for own in members:
+            values = {k: (comparable(k, text, at), at) for k, (text, at) in own.values.items()}
+            remaining.append(replace(own, values=values))
+        for note in agreement.notes(remaining):
+            self.add_note(note)
 
     def check_control_plane(self, nodes: Sequence[str]) -> None:
         if len(nodes) == 1:

@@ -82,6 +82,15 @@ class Value:
         )
 
     @property
+    def flat_text(self) -> str:
+        """The text of any value, with commas between the parts of a list or a mapping."""
+        if isinstance(self.data, dict):
+            return ",".join(sorted(f"{key}={own.flat_text}" for key, own in self.data.items()))
+        if isinstance(self.data, list):
+            return ",".join(item.flat_text for item in self.data)
+        return self.text
+
+    @property
     def is_literal(self) -> bool:
         """Whether the value is given, and contains no variable or placeholder."""
         return bool(self.text) and not has_placeholder(self.text)

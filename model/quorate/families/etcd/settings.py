@@ -11,8 +11,10 @@ from quorate.families.etcd.value_types import (
     MEMBERS,
     SWITCH,
     URLS,
+    meaning,
     number,
 )
+from quorate.families.kit.agreement import Agreement
 from quorate.families.kit.databases.family import script
 from quorate.families.kit.settings import (
     Default,
@@ -82,8 +84,16 @@ SETTINGS = SettingsTable[Claims](
             since=(3, 4),
         ),
         Entry("cipher-suites", Modelled("E10", CIPHERS)),
-        Entry("tls-max-version", Modelled("E10", choice("TLS1.2 TLS1.3")), since=(3, 4)),
+        Entry(
+            "tls-min-version tls-max-version",
+            Modelled("E10", choice("TLS1.2 TLS1.3")),
+            since=(3, 4),
+        ),
         Entry("host-whitelist", Touches(SURVIVAL, ("", "*")), since=(3, 4)),
+        # These options can lock out clients or peers (E21).
+        Entry("ca-file peer-ca-file", Touches(SURVIVAL, ("",)), removed=(3, 4)),
+        Entry("max-txn-ops", Touches(SURVIVAL, harmless_form=r"(?!\d$).*")),
+        Entry("max-concurrent-streams", Touches(SURVIVAL, harmless_form=r"(?![1-9]$).*"), (3, 4)),
         Entry("unsafe-no-fsync", Touches(ALL, ("false",)), since=(3, 4)),
         Entry("proxy", Touches(ALL, ("off", "false")), removed=(3, 6)),
         Entry(
@@ -110,12 +120,11 @@ SETTINGS = SettingsTable[Claims](
         ),
         *_graduated("downgrade-check-time", _MEMBERSHIP, (3, 5)),
         Entry(
-            "snapshot-count max-snapshots max-wals max-txn-ops auto-compaction-mode "
-            "auto-compaction-retention",
+            "snapshot-count max-snapshots max-wals auto-compaction-mode auto-compaction-retention",
             _STORAGE,
         ),
         Entry(
-            "backend-batch-interval backend-batch-limit max-concurrent-streams",
+            "backend-batch-interval backend-batch-limit",
             _STORAGE,
             since=(3, 4),
         ),
@@ -139,8 +148,7 @@ SETTINGS = SettingsTable[Claims](
             (3, 5),
         ),
         Entry("cors auth-token auth-token-ttl", _SECURITY),
-        Entry("ca-file peer-ca-file", _SECURITY, removed=(3, 4)),
-        Entry("bcrypt-cost tls-min-version", _SECURITY, since=(3, 4)),
+        Entry("bcrypt-cost", _SECURITY, since=(3, 4)),
         Entry(
             "client-cert-file client-key-file peer-client-cert-file peer-client-key-file "
             "self-signed-cert-validity socket-reuse-address socket-reuse-port",
@@ -202,6 +210,33 @@ SETTINGS = SettingsTable[Claims](
     ),
 )
 
+AGREEMENT = Agreement(
+    SETTINGS,
+    per_member="name *-dir *-urls *-file *allowed-* host-whitelist cors initial-cluster-state "
+    "discovery* log* *-log-* debug metrics enable-pprof *tracing* *warning-* socket-* proxy-* "
+    "root-password* unsupported-arch*",
+    checked_elsewhere="initial-cluster initial-cluster-token force-new-cluster *auto-tls",
+    defaults={
+        "max-request-bytes": "1572864",
+        "max-txn-ops": "128",
+        "max-concurrent-streams": "4294967295",
+        "auto-compaction-mode": "periodic",
+        "auto-compaction-retention": "0",
+        "strict-reconfig-check": "true",
+        "initial-election-tick-advance": "true",
+        "tls-min-version": "TLS1.2",
+        "tls-max-version": "TLS1.3",
+        "auth-token": "simple",
+    },
+    meanings={
+        "quota-backend-bytes": lambda text: int(text) or 2**31,
+        "auto-compaction-retention": lambda text: meaning(f"{text}h" if text.isdigit() else text),
+        "auth-token": lambda text: text.partition(",")[0],
+        "cipher-suites": meaning,
+    },
+    untyped=meaning,
+)
+
 _ADDED_BY_PATCH: Mapping[Version, str] = {
     (3, 3, 4): "initial-election-tick-advance",
     (3, 3, 7): "cipher-suites",
@@ -241,7 +276,6 @@ FEATURE_GATES = SettingsTable[Claims](
 _HARMLESS_TYPES: Mapping[str, ValueType[Any]] = {
     "log-level": choice("debug info warn warning error dpanic panic fatal", any_case=True),
     "auto-compaction-mode": choice("periodic revision"),
-    "tls-min-version": SETTINGS.type_of("tls-max-version"),
     "auto-compaction-retention backend-batch-interval": DURATION,
     "grpc-keepalive-min-time grpc-keepalive-interval grpc-keepalive-timeout": DURATION,
     "pre-vote strict-reconfig-check initial-election-tick-advance enable-pprof": SWITCH,

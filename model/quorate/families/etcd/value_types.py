@@ -7,6 +7,8 @@ from quorate.families.deployment.values import Addresses, port_of, without_login
 from quorate.families.kit.value_types import ValueType, boolean, integer, matching
 
 _URL = re.compile(r"(?i)https?://(\[[^\]]+\]|[^\s/:]*):[0-9]*|unixs?:\S+")
+_NANOSECONDS = {"ns": 1, "us": 1e3, "ms": 1e6, "s": 1e9, "m": 60e9, "h": 3600e9}
+_TIME_PART = rf"([0-9.]{{1,20}})({'|'.join(_NANOSECONDS)})"
 
 
 def number(least: int, example: int, unit: str = "") -> ValueType[int]:
@@ -50,6 +52,14 @@ def _members(text: str) -> str:
     for entry in filter(None, without_logins(text).split(",")):
         _hosts(entry.partition("=")[2])
     return text
+
+
+def meaning(text: str) -> str:
+    """Return one spelling of a value: a duration in nanoseconds, or a sorted list."""
+    if re.fullmatch(f"(?:{_TIME_PART})+", text):
+        parts = re.findall(_TIME_PART, text)
+        return str(round(sum(float(count) * _NANOSECONDS[unit] for count, unit in parts)))
+    return ",".join(sorted(text.lower().split(",")))
 
 
 SWITCH = boolean("true True TRUE t T 1", "false False FALSE f F 0")

@@ -90,10 +90,18 @@ class Harmless:
 
 @dataclass(frozen=True)
 class Touches(Generic[S]):
-    """Marks a setting that makes the `claims` UNKNOWN, unless its lowercase value is `harmless`."""
+    """Marks a setting that makes the `claims` UNKNOWN, unless its lowercase value is `harmless`.
+
+    So are the values that match the regular expression `harmless_form`.
+    """
 
     claims: S
     harmless: tuple[str, ...] = ()
+    harmless_form: str | None = None
+
+    def allows(self, value: str) -> bool:
+        has_form = self.harmless_form and re.fullmatch(self.harmless_form, value.lower())
+        return value.lower() in self.harmless or bool(has_form)
 
 
 @dataclass(frozen=True)
@@ -225,7 +233,7 @@ class SettingsTable(Generic[S]):
         Lookup(name, value, "harmless" if is_harmless else "judged").record()
         if entry is None:
             return self.unknown
-        if isinstance(entry.effect, Touches) and value.lower() not in entry.effect.harmless:
+        if isinstance(entry.effect, Touches) and not entry.effect.allows(value):
             return entry.effect.claims
         return None
 

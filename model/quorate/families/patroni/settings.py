@@ -4,11 +4,13 @@ import re
 import textwrap
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from quorate.families.deployment.reading import ALL, DATA, SURVIVAL, WRITES, Claims
 from quorate.families.deployment.values import LOGIN
 from quorate.families.etcd.settings import export_function
+from quorate.families.kit.agreement import Agreement
 from quorate.families.kit.databases.family import script
 from quorate.families.kit.settings import (
     Default,
@@ -55,6 +57,16 @@ PARAMETERS = SettingsTable[Claims](
         Entry("fsync full_page_writes", Touches(DATA, ON)),
         Entry("default_transaction_read_only", Touches(SURVIVAL, OFF)),
         Entry("recovery_min_apply_delay", Touches(WRITES, ("0",))),
+        # G4: no replies to the primary, no limit on a paused replay, or a timeout below a second.
+        Entry("wal_receiver_status_interval", Touches(SURVIVAL, harmless_form=r"(?!0 ?[a-z]*$).*")),
+        Entry(
+            "max_standby_streaming_delay max_standby_archive_delay",
+            Touches(SURVIVAL, harmless_form="(?!-).*"),
+        ),
+        Entry(
+            "wal_receiver_timeout tcp_user_timeout",
+            Touches(SURVIVAL, harmless_form=r"(?![1-9]\d{0,2} ?(ms|us)?$).*"),
+        ),
         Entry(
             "listen_addresses port cluster_name wal_level hot_standby max_* track_* wal_*",
             Harmless("it sets a size or a pace, and Patroni keeps what replication needs"),
@@ -145,13 +157,14 @@ _POSTGRESQL: tuple[Entry[Claims], ...] = (
     Entry(within("postgresql.authentication.*", "username password sslcert"), Modelled("A2", TEXT)),
     Entry("postgresql.authentication.*.sslmode", Modelled("A2", _SSL_MODE)),
     Entry("postgresql.custom_conf", Modelled("G1", TEXT)),
+    Entry("postgresql.bin_dir", Modelled("G5", TEXT)),
     Entry("postgresql.pre_promote", Touches(SURVIVAL, ("",))),
     Entry("postgresql.before_stop", Touches(WRITES, ("",))),
     Entry("postgresql.recovery_conf.recovery_target_timeline", Touches(WRITES, ("latest",))),
     Entry(
         within(
             "postgresql",
-            "authentication.* config_dir bin_dir bin_name.* pgpass proxy_address krbsrvname "
+            "authentication.* config_dir bin_name.* pgpass proxy_address krbsrvname "
             "use_unix_socket_repl pg_ident pg_hosts pg_ctl_timeout callbacks.* use_slots "
             "stats_temp_directory config_base_name "
             "remove_data_directory_on_rewind_failure recovery_conf.*_command",
@@ -283,6 +296,7 @@ LOCAL = SettingsTable[Claims](
         Entry("restapi.allowlist_include_members", Modelled("F1", types.SWITCH.or_else("true"))),
         Entry("watchdog.mode", Modelled("W1", types.WATCHDOG_MODE)),
         Entry("watchdog.safety_margin", Modelled("W1", types.MARGIN)),
+        Entry("watchdog.device", Modelled("W1", TEXT)),
         Entry("watchdog.driver", Touches(WRITES, ("default",))),
         Entry("tags.nofailover", Modelled("P4", types.TRUTH)),
         Entry("tags.failover_priority", Modelled("P4", types.NUMBER.or_else("1")), since=(3, 2)),
@@ -300,7 +314,7 @@ LOCAL = SettingsTable[Claims](
         ),
         Entry(
             within("restapi", "http*_extra_headers* request_queue_size server_tokens thread_*")
-            + " restapi.handshake_timeout restapi.request_timeout log.* watchdog.device thread_*",
+            + " restapi.handshake_timeout restapi.request_timeout log.* thread_*",
             Harmless("it is about logs, headers or the resources of the process"),
         ),
         Entry("bootstrap.*", Harmless("it is used once; bootstrap.dcs is read as the others (C1)")),
@@ -324,6 +338,57 @@ LOCAL = SettingsTable[Claims](
         "postgresql.data_dir",
         "postgresql.authentication.replication.username",
     ),
+)
+
+_OWN_PARAMETERS = within(
+    "postgresql.parameters",
+    "*_file *_dir *_director* *_path *_command log* syslog_* unix_socket_* application_name *_mem "
+    "*_buffers *_cost *_concurrency effective_cache_size huge_page* max_parallel_* "
+    "synchronous_standby_names listen_addresses port cluster_name",
+)
+_FROM_THE_DCS = within(  # G5
+    "postgresql.parameters",
+    "wal_level hot_standby max_connections wal_keep_* max_prepared_transactions wal_log_hints "
+    "max_locks_per_transaction track_commit_timestamp max_worker_processes max_wal_senders "
+    "max_replication_slots",
+)
+AGREEMENT = Agreement(
+    LOCAL,
+    per_member="name tags.* log.* thread_* bootstrap.* watchdog.device etcd* consul.* zookeeper.* "
+    f"exhibitor.* raft.* kubernetes.pod_ip kubernetes.cacert {_OWN_PARAMETERS} "
+    + within(
+        "postgresql",
+        "listen *_address *_dir *_directory bin_name.* pgpass custom_conf config_base_name "
+        "use_unix_socket* callbacks.* recovery_conf.* create_replica_method* basebackup* "
+        "pgbackrest.* wal_?.* barman.* pg_probackup.* pg_ident",
+    ),
+    checked_elsewhere="scope namespace restapi.* ctl.* postgresql.authentication.* "
+    f"postgresql.pg_hba {_FROM_THE_DCS} {' '.join(entry.names for entry in IN_ETCD)}",
+    essential="postgresql.bin_dir consul.dc raft.password "
+    + within("kubernetes", "namespace labels labels.* scope_label use_endpoints context"),
+    defaults={
+        "kubernetes.namespace": "default",
+        "kubernetes.scope_label": "cluster-name",
+        "kubernetes.use_endpoints": "false",
+        "postgresql.use_slots": "true",
+        "postgresql.parameters.archive_mode": "off",
+        "postgresql.parameters.hot_standby_feedback": "off",
+        "postgresql.parameters.shared_preload_libraries": "",
+        "postgresql.parameters.max_slot_wal_keep_size": "-1",
+        "postgresql.parameters.max_standby_archive_delay": "30s",
+        "postgresql.parameters.max_standby_streaming_delay": "30s",
+        "postgresql.parameters.tcp_user_timeout": "0",
+        "postgresql.parameters.wal_receiver_status_interval": "10s",
+        "postgresql.parameters.wal_receiver_timeout": "60s",
+    },
+    meanings={
+        "postgresql.bin_dir": types.major_version,
+        "consul.dc raft.password *.namespace *.labels* *.scope_label *.context": str,
+        "*.archive_timeout *.checkpoint_timeout *.authentication_timeout *_status_interval "
+        "*_naptime *_warning *.tcp_keepalives_i*": partial(types.meaning, unit="s"),
+        "*_wal_size *_keep_size": partial(types.meaning, unit="MB"),
+    },
+    untyped=types.meaning,
 )
 
 _PASSED_ON = re.compile(

@@ -44,6 +44,24 @@ def _seconds(text: str) -> int:
     return int(re.sub(r"\.[0-9]*$", "", text))
 
 
+def meaning(text: str, unit: str = "") -> float | str:
+    """Return one spelling of a switch, a list, or a quantity whose default unit is `unit`."""
+    factors = {"": 1, "kB": 1, "MB": 2**10, "GB": 2**20, "TB": 2**30, **_MILLISECONDS}
+    if found := re.fullmatch(rf"([0-9.]{{1,20}}) *({'|'.join(factors)})", text):
+        return float(found[1]) * factors[found[2] or unit]
+    if text.lower() in (*ON, *OFF):
+        return text.lower() in ON
+    return ",".join(sorted(word.strip(" '\"") for word in text.lower().split(",")))
+
+
+def major_version(directory: str) -> str | None:
+    """Return the major version of PostgreSQL that the path of its programs shows."""
+    found = re.search(
+        r"(?:postgres|pg)[a-z]*[-_/@]?(9\.[0-6]|[12][0-9])(?![0-9])", directory.lower()
+    )
+    return found[1] if found else None
+
+
 def _on_off_or(*others: str) -> ValueType[str]:
     meanings = {word: word for word in ("on", "off", *others)}
     every = meanings | dict.fromkeys(ON, "on") | dict.fromkeys(OFF, "off")

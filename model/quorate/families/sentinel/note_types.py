@@ -42,6 +42,11 @@ NOTES = {
         Conditional(EVERY_PROPERTY, "the servers that were left out stay outside the cluster"),
         "If the server belongs to the cluster, correct its `replicaof`.",
     ),
+    "chained-replica": NoteType(
+        "A replica follows another replica, but the master needs it for `min-replicas-to-write`.",
+        Defect(EVERY_PROPERTY, "every replica follows the master directly"),
+        "Point its `replicaof` at the master.",
+    ),
     "unsaved-setting": NoteType(
         "A server runs with a different setting than its file has. quorate uses the running value.",
         Conditional(EVERY_PROPERTY, "the running settings are saved before a server restarts"),

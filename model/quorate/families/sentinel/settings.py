@@ -3,7 +3,10 @@
 The two products number their versions separately, so readers/directives.toml records the versions.
 """
 
+import re
+
 from quorate.families.deployment.reading import ALL, DATA, SURVIVAL, WRITES, Claims
+from quorate.families.kit.agreement import Agreement
 from quorate.families.kit.databases.family import script
 from quorate.families.kit.settings import (
     Default,
@@ -153,6 +156,12 @@ SETTINGS = SettingsTable[Claims](
         Entry("appendonly no-appendfsync-on-rewrite", Modelled("R4", types.SWITCH)),
         Entry("appendfsync", Modelled("R4", choice("always everysec no", any_case=True))),
         Entry("replica-read-only", Touches((*DATA, "no-dual-activity"), ("yes",))),
+        Entry(
+            "databases client-output-buffer-limit sentinel.parallel-syncs", Modelled("R10", TEXT)
+        ),
+        # A replica that evicts keys diverges, and a long delay holds up its full resync (R10).
+        Entry("replica-ignore-maxmemory", Touches(DATA, ("yes",))),
+        Entry("repl-diskless-sync-delay", Touches(SURVIVAL, harmless_form=r"(?!\d{3,}$).*")),
         Entry("cluster-enabled", Touches(WRITES, ("no",))),
         # In this mode, a master neither expires nor evicts keys, so it may run out of memory.
         Entry("import-mode", Touches(SURVIVAL, ("no",))),
@@ -171,8 +180,7 @@ SETTINGS = SettingsTable[Claims](
         Entry(
             within(
                 "sentinel",
-                "parallel-syncs master-reboot-down-after-period "
-                "config-epoch leader-epoch current-epoch",
+                "master-reboot-down-after-period config-epoch leader-epoch current-epoch",
             ),
             Harmless("it paces or numbers failovers, and the model has no clock (V5, R5)"),
         ),
@@ -200,14 +208,14 @@ SETTINGS = SettingsTable[Claims](
             "lazyfree-* activerehashing activedefrag active-defrag-* "
             "active-expire-effort lfu-* list-compress-depth hz dynamic-hz "
             "io-threads* events-per-io-thread "
-            "jemalloc-bg-thread oom-score-adj* disable-thp *cpulist databases "
+            "jemalloc-bg-thread oom-score-adj* disable-thp *cpulist "
             "lua-* busy-reply-threshold notify-keyspace-events loadmodule cluster-* "
             "stream-* array-* vset-* key-memory-histograms lookahead",
             Harmless("it is about memory and data types; a key that is evicted is no lost write"),
         ),
         Entry(
             "tcp-backlog tcp-keepalive tls-session-* tls-cluster unixsocket* timeout max-new-* "
-            "client-output-buffer-limit client-query-buffer-limit "
+            "client-query-buffer-limit "
             "enable-* socket-mark-id extended-redis-compatibility",
             Harmless("it is about connections, which are assumed to work"),
         ),
@@ -228,6 +236,40 @@ SETTINGS = SettingsTable[Claims](
         Default("acl-pubsub-default", "resetchannels", since=(7,)),
     ),
     required=("sentinel.monitor",),
+)
+
+AGREEMENT = Agreement(
+    SETTINGS,
+    per_member="bind* port tls-port *announce* replicaof replica-priority dir save *file *filename "
+    "*-dir appenddirname *-file-pass unixsocket* rdma-* cluster-* daemonize supervised log* "
+    "syslog-* crash-* always-show-logo *proc-title* slowlog-* commandlog-* latency-* *cpulist "
+    "io-threads* oom-* tcp-backlog socket-mark-id ignore-warnings availability-zone "
+    + within("sentinel", "myid known-* *-epoch *-script"),
+    checked_elsewhere="requirepass masterauth masteruser user acl-pubsub-default protected-mode "
+    "*rename-command tls-replication tls-protocols tls-auth-clients include "
+    + within("sentinel", "auth-* sentinel-* resolve-hostnames"),
+    defaults={
+        "databases": "16",
+        "loadmodule": "",
+        "notify-keyspace-events": "",
+        "maxmemory-policy": "noeviction",
+        "proto-max-bulk-len": "512mb",
+        "client-query-buffer-limit": "1gb",
+        "repl-backlog-size": "1mb",
+        "repl-diskless-sync-delay": "5",
+        "replica-ignore-maxmemory": "yes",
+        "replica-serve-stale-data": "yes",
+        "stop-writes-on-bgsave-error": "yes",
+        "sentinel.parallel-syncs": "1",
+        "tls-auth-clients-user": "off",
+        **dict.fromkeys(("import-mode", "mptcp", "repl-mptcp"), "no"),
+    },
+    meanings={
+        "client-output-buffer-limit": lambda text: (*types.buffer_limits(text).values(),),
+        "loadmodule": lambda text: frozenset(re.findall(r"[^/ ]++(?<=\.so)", text)),
+        "notify-keyspace-events": frozenset,
+    },
+    untyped=types.meaning,
 )
 
 

@@ -55,6 +55,18 @@ def _size(text: str) -> int:
     return int(found[1] or 0) * int((1024 if found[3] else 1000) ** power)
 
 
+def meaning(text: str) -> int | str:
+    """Return one spelling of a size or a keyword."""
+    return _size(text) if text[:1].isdigit() else text.lower()
+
+
+def buffer_limits(text: str) -> dict[str, tuple[int, ...]]:
+    """Return the hard limit, the soft limit and its seconds for each class of clients (R10)."""
+    defaults = "normal 0 0 0 replica 256mb 64mb 60 pubsub 32mb 8mb 60"
+    words = f"{defaults} {text}".lower().replace("slave", "replica").split()
+    return {words[at]: (*map(_size, words[at + 1 : at + 4]),) for at in range(0, len(words), 4)}
+
+
 def _has_save_points(text: str) -> bool:
     if not re.fullmatch(r"(0*[1-9][0-9]* [0-9]+( |$))*", " ".join(text.split())):
         raise ValueError(text)

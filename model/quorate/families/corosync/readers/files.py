@@ -2,6 +2,7 @@
 
 import os
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
@@ -14,7 +15,8 @@ from quorate.errors import InputError, Place
 from quorate.families.corosync.config import Cluster, UnmodelledOption
 from quorate.families.corosync.property_types import PROPERTIES
 from quorate.families.corosync.readers.addresses import Addresses
-from quorate.families.corosync.readers.conf_file import qdevice_on, read_conf
+from quorate.families.corosync.readers.conf_file import parse, qdevice_on, read_conf
+from quorate.families.corosync.readers.copies import member_settings
 from quorate.families.corosync.readers.health import Users, health_notes, with_present_faults
 from quorate.families.corosync.readers.interfaces import Interfaces
 from quorate.families.corosync.readers.status import (
@@ -26,9 +28,17 @@ from quorate.families.corosync.readers.status import (
     read_status,
     strange_line,
 )
-from quorate.families.corosync.recognition import is_conf, is_status, shows_state, texts_in
+from quorate.families.corosync.recognition import (
+    copies_on_nodes,
+    is_conf,
+    is_status,
+    shows_state,
+    texts_in,
+)
 from quorate.families.corosync.saved_statuses import saved_statuses
+from quorate.families.corosync.settings import AGREEMENT
 from quorate.families.corosync.what_if.steps import read_steps
+from quorate.families.kit.agreement import member_names
 from quorate.families.kit.health.configured import Configured
 from quorate.families.kit.health.forms import SHOWS_FILE
 from quorate.families.kit.health.recognition import (
@@ -102,7 +112,7 @@ def files_in(folder: Path) -> list[Path]:
         raise InputError("this folder cannot be read; check its permissions", shown(folder))
     conf = folder / "corosync.conf"
     texts = [conf] if conf.exists() else texts_in(folder) or [conf]
-    return [*dict.fromkeys((*texts, *saved_statuses(folder)))]
+    return [*dict.fromkeys((*texts, *copies_on_nodes(folder), *saved_statuses(folder)))]
 
 
 def outputs_of(text: str, source: str, commands: re.Pattern[str]) -> Iterator[Output]:
@@ -333,11 +343,32 @@ class Texts:
         return cluster, notes
 
     def _configured(self, name: str) -> tuple[Cluster, list[Note]]:
-        (output, source), *others = self.confs
-        for other, its_source in others:
-            if _COMMENT.sub("", other.text).split() != _COMMENT.sub("", output.text).split():
-                reason = "this corosync.conf differs from an earlier one; keep only the current one"
-                raise InputError(reason, Place(its_source, other.line))
+        """Read the commonest copy of corosync.conf, and compare the other copies with it."""
+
+        def words(output: Output) -> tuple[str, ...]:
+            return tuple(_COMMENT.sub("", output.text).split())
+
+        counts = Counter(words(output) for output, _ in self.confs)
+        self.confs.sort(key=lambda conf: (not _shows_all(conf[0].command), -counts[words(conf[0])]))
+        cluster, notes = self._read_copy(*self.confs[0], name)
+        # A filtered copy already prevents all proofs.
+        copies = [(output, source) for output, source in self.confs if _shows_all(output.command)]
+        if len(counts) == 1:
+            return cluster, notes
+        places = [
+            Place(source, output.line if output.command else None) for output, source in copies
+        ]
+        hosts = member_names([output.host for output, _ in copies], places)
+        members = []
+        for (output, source), host, place in zip(copies, hosts, places, strict=True):
+            own, remarks = self._read_copy(output, source, name)
+            said = {note.text for note in notes}
+            notes += (n for n in remarks if n.kind is NoteKind.WARNING and n.text not in said)
+            settings = parse(output.in_place, source, self.version)
+            members.append(member_settings(host, place, settings, own))
+        return cluster, [*AGREEMENT.notes(members), *notes]
+
+    def _read_copy(self, output: Output, source: str, name: str) -> tuple[Cluster, list[Note]]:
         # Earlier export scripts replaced the version, like every comment, with a bare #.
         comments = {line.strip() for line in output.in_place.split("\n") if "#" in line}
         cluster, notes = read_conf(

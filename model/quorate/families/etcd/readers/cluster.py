@@ -24,7 +24,7 @@ from quorate.families.etcd.readers.options import Setup, merged, read_setups
 from quorate.families.etcd.readers.outputs import Listed, kubernetes_nodes, member_list
 from quorate.families.etcd.readers.reports import Report, read_reports
 from quorate.families.etcd.readers.versions import Versions, check_gates
-from quorate.families.etcd.settings import SETTINGS
+from quorate.families.etcd.settings import AGREEMENT, SETTINGS
 from quorate.families.kit.cluster import Host, Now, Site
 from quorate.families.kit.runs import named
 from quorate.families.kit.settings import Version
@@ -174,6 +174,7 @@ def read_members(reading: Reading, otherwise: Callable[[], list[Found]] = list) 
         members.append(Found(member, process, whole, urls, health.get(row)))
     _note_unused(reading, [setup for setup in setups if setup not in used])
     _check_members(reading, members)
+    reading.compare(AGREEMENT, [m.setup.compared(m.member.name) for m in members if m.setup])
     return members or [
         replace(found, member=replace(found.member, version=versions.newest))
         for found in otherwise()

@@ -279,6 +279,10 @@ def _check_ports(reading: Reading, setup: Setup) -> None:
 
 
 def _check_limits(reading: Reading, setup: Setup) -> None:
+    oldest, newest = setup.options["tls-min-version"], setup.options["tls-max-version"]
+    if oldest.data == "TLS1.3" and (newest.data == "TLS1.2" or setup.options["cipher-suites"].data):
+        reason = "etcd rejects tls-min-version TLS1.3 with cipher-suites or a lower maximum version"
+        reading.unknown(SURVIVAL, oldest.place, f"{reason}; remove one of these options")  # E21
     for key, what, too_small, default in _LIMITS:
         if 0 < (limit := number(setup, key)) <= too_small:
             reason = f"{key} is so low that etcd refuses every write"

@@ -28,6 +28,7 @@ from quorate.families.etcd.readers.versions import (
 )
 from quorate.families.etcd.settings import SETTINGS, SWITCHES, type_of
 from quorate.families.etcd.value_types import DURATION, SWITCH, YAML_SWITCH
+from quorate.families.kit.agreement import MemberSettings
 from quorate.families.kit.settings import Version
 from quorate.families.kit.value_types import TEXT
 
@@ -78,6 +79,11 @@ class Setup:
         value = self.options[name]
         return value.is_literal if value else self.is_complete and not self.has_unseen_variables
 
+    def compared(self, member: str) -> MemberSettings:
+        given = (leaf for leaf in self.options.entries.items() if leaf[1].data != "")
+        values = {name: (value.flat_text or None, value.place) for name, value in given}
+        return MemberSettings(member, self.options.place, values, self.version, self.is_complete)
+
     def urls(self, name: str) -> list[str]:
         return _split(str(self.values(name)[0]))
 
@@ -107,11 +113,19 @@ def merged(setups: Sequence[Setup]) -> Setup:
 
 
 def read_setups(reading: Reading, versions: Versions) -> Iterator[Setup]:
+    deployed = []
     for instance in reading.instances("etcd"):
         version = instance.version or versions.on(instance.unit.name)
-        yield _of_instance(reading, instance, version)
+        deployed.append((*_of_instance(reading, instance, version), instance, version))
+    for options, kind, instance, version in deployed:
+        addresses = _addresses(options, [other for other, *_ in deployed])
+        process = reading.assembly.start(instance, options["name"].text, addresses)
+        reading.assembly.stores(process, options["data-dir"].text or f"{process.name}.etcd")
+        reading.assembly.stores(process, options["wal-dir"].text)
+        yield Setup(options, process, kind, version, has_unseen_variables=not kind)
     reading.set_aside("etcd")
     files = reading.take("etcd manifest", "etcd yaml", "etcd environment", "etcd arguments")
+    given = []
     for file in files:
         beside = [other for other in files if other.home == file.home and other is not file]
         version = versions.on(file.home)
@@ -125,17 +139,18 @@ def read_setups(reading: Reading, versions: Versions) -> Iterator[Setup]:
             options = _parsed(
                 _from_unit(reading, file, beside, version), "generated" if is_export else "flags"
             )
-        options = without_ignored(options, version)
-        name = "" if re.search("[$%]", options["name"].text) else options["name"].text
-        process = reading.add(
-            Process("etcd", _addresses(options), name, file.home, place=options.place)
-        )
-        reading.assembly.stores(process, options["data-dir"].text)
         has_unseen = "envFrom" in file.text or ("EnvironmentFile" in file.text and not beside)
+        given.append((without_ignored(options, version), file, version, has_unseen, is_export))
+    for options, file, version, has_unseen, is_export in given:
+        addresses = _addresses(options, [other for other, *_ in given])
+        name = "" if re.search("[$%]", options["name"].text) else options["name"].text
+        process = reading.add(Process("etcd", addresses, name, file.home, place=options.place))
+        reading.assembly.stores(process, options["data-dir"].text)
         yield Setup(options, process, file.kind, version, has_unseen, is_export)
 
 
-def _of_instance(reading: Reading, instance: Instance, version: Version) -> Setup:
+def _of_instance(reading: Reading, instance: Instance, version: Version) -> tuple[Value, str]:
+    """Return the options of an instance, and the kind of their file."""
     flags = _flags(reading, instance.arguments, {})
     # An image's profile adds defaults, which the image may not pass on as variables.
     given = {k: v for k, v in instance.environment.items() if v.place is not instance.place}
@@ -149,11 +164,7 @@ def _of_instance(reading: Reading, instance: Instance, version: Version) -> Setu
         options, kind = _from_yaml(file), "etcd yaml"
     else:
         options = _parsed(options, "flags")
-    options = without_ignored(options, version)
-    process = reading.assembly.start(instance, options["name"].text, _addresses(options))
-    reading.assembly.stores(process, options["data-dir"].text or f"{process.name}.etcd")
-    reading.assembly.stores(process, options["wal-dir"].text)
-    return Setup(options, process, kind, version, has_unseen_variables=not kind)
+    return without_ignored(options, version), kind
 
 
 def _check_repeated(
@@ -225,9 +236,14 @@ def _split(urls: str) -> list[str]:
     return [*filter(None, map(str.strip, without_logins(urls).split(",")))]
 
 
-def _addresses(options: Value) -> tuple[str, ...]:
-    keys = ("initial-advertise-peer-urls", "advertise-client-urls", "listen-peer-urls")
-    return remote(url for key in keys for url in _split(options[key].text))
+def _addresses(options: Value, members: Sequence[Value]) -> tuple[str, ...]:
+    """A client URL that several members advertise is a load balancer's, and identifies no host."""
+    peer, client = "initial-advertise-peer-urls", "advertise-client-urls"
+    own = options[peer].text
+    others = (other for other in members if own and other[peer].text not in {"", own})
+    shared = {url for other in others for url in _split(other[client].text)}
+    clients = (url for url in _split(options[client].text) if url not in shared)
+    return remote((*_split(own), *clients, *_split(options["listen-peer-urls"].text)))
 
 
 def _flattened(document: Value) -> Value:

@@ -1,11 +1,13 @@
 """Reads what `etcdctl member list` and `kubectl get nodes` print."""
 
 import re
+from collections import Counter
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
 
 from quorate.errors import InputError, Place
+from quorate.families.deployment.hosts import remote
 from quorate.families.deployment.kubernetes.formats import OBJECT
 from quorate.families.deployment.reading import Text
 from quorate.families.deployment.values import from_yaml, lines_of, table_rows, without_logins
@@ -48,6 +50,11 @@ def member_list(file: Text) -> list[Listed]:
         )
     if not members:
         raise InputError("this output lists no member; save etcdctl member list again", file.source)
+    # A client URL that several members advertise is a load balancer's, and identifies no host.
+    uses = Counter(url for member in members.values() for url in {*member.urls})
+    for member in [*members.values()]:
+        own = (url for url in member.urls[1:] if uses[url] == 1 or not remote([url]))
+        members[member.id] = replace(member, urls=(*member.urls[:1], *own))
     return sorted(members.values(), key=lambda member: (member.name, member.id))
 
 

@@ -17,6 +17,7 @@ from quorate.families.corosync.readers import conf_file
 from quorate.families.corosync.readers.addresses import Addresses
 from quorate.families.corosync.readers.files import with_settings
 from quorate.families.corosync.readers.health import with_present_faults
+from quorate.families.corosync.recognition import copies_on_nodes, is_node_in
 from quorate.families.corosync.settings import default
 from quorate.families.kit.cluster import Now
 from quorate.families.kit.supplement import KEYS, Table
@@ -143,9 +144,21 @@ def _in_folder(folder: Path) -> tuple[Path, list[Path], list[Note]]:
                 usual = [path for path in paths if path.name == "corosync.conf"]
                 chosen.setdefault(form, usual or paths)
     nearest = [path for paths in chosen.values() for path in paths]
+    nearest += [path for path in _copies(folder, [first, *nearest]) if path not in nearest]
     # The model starts from the last status, so the nearest one comes last.
     others = [path for path in _health_files(folder, first.parent) if path not in (first, *nearest)]
     return first, [*scripts[1:], *others, *nearest], notes
+
+
+def _copies(folder: Path, configurations: Sequence[Path]) -> list[Path]:
+    """Each node's own corosync.conf and SBD settings, in a subfolder that has the node's name."""
+    copies = copies_on_nodes(folder)
+    for place in ("", "sysconfig/", "etc/sysconfig/", "etc/default/"):
+        for path in sorted(folder.glob(f"*/{place}sbd")):
+            node = path.relative_to(folder).parts[0]
+            if path.is_file() and any(is_node_in(node, own) for own in (*configurations, *copies)):
+                copies.append(path)
+    return copies
 
 
 def _health_files(folder: Path, cib_folder: Path) -> list[Path]:
@@ -284,7 +297,8 @@ def _sbd(parts: Sequence[Part], add_note: AddNote, build: Build | None) -> Sbd |
     whole = [part for part in parts if part.is_whole]
     if any("SBD_" in part.output.text for part in whole):
         parts = [part for part in parts if part.is_whole or "SBD_" not in part.output.text]
-    sbd = read_sbd([(part.source, part.output.in_place) for part in parts], add_note)
+    texts = [(part.source, part.output.in_place) for part in parts]
+    sbd = read_sbd(texts, add_note, [part.output.host for part in parts])
     if sbd and build and build.sbd_headers and build.sbd_place:
         sbd = replace(sbd, msgwaits=dict.fromkeys(sbd.msgwaits, build.sbd_place))
     if sbd and (filtered := [part for part in parts if not part.is_whole]):

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from quorate.errors import InputError, Place
+from quorate.families.kit.agreement import Agreement, MemberSettings, member_names
 from quorate.families.kit.value_types import AddNote
 from quorate.families.pacemaker.fencing.config import RECOVERY, Doubt, Sbd
 from quorate.families.pacemaker.fencing.settings import (
@@ -28,6 +29,22 @@ _WITHOUT_EFFECT = re.compile(
     r"|(?:Header version|UUID|Number of slots|Sector size|Timeout \((?:allocate|loop)\))\s*+:)"
 )
 """Comments, and the other lines of `sbd dump` and `sbd list`."""
+_WATCHDOG = re.compile(r"/dev/.*(?:watchdog|wd).*")
+_TIMEOUT = "SBD_WATCHDOG_TIMEOUT"
+
+AGREEMENT = Agreement(
+    SBD_VARIABLES,
+    per_member="SBD_DELAY_START SBD_PIDFILE SBD_MOVE_TO_ROOT_CGROUP",
+    reads_one_copy=True,
+    defaults={_TIMEOUT: "5", "SBD_STARTMODE": "always"},
+    meanings={
+        "SBD_DEVICE": lambda text: frozenset(re.findall(r"[^;\s]+", text)),
+        "SBD_OPTS": lambda text: tuple(w for w in text.split() if not re.fullmatch("-v+", w)),
+        "SBD_TIMEOUT_ACTION": lambda text: frozenset(text.split(",")) - {"flush", "reboot"},
+        # Each node may have its own kind of watchdog, as long as it has one.
+        "SBD_WATCHDOG_DEV": lambda text: bool(_WATCHDOG.fullmatch(text)) or text,
+    },
+)
 
 
 @dataclass(frozen=True)
@@ -55,20 +72,24 @@ class _Variables:
         return InputError(reason, self.values[name][1])
 
 
-def read_sbd(texts: Sequence[tuple[str, str]], add_note: AddNote = lambda _: None) -> Sbd | None:
+def read_sbd(
+    texts: Sequence[tuple[str, str]], add_note: AddNote = lambda _: None, hosts: Sequence[str] = ()
+) -> Sbd | None:
     """Read the SBD settings from /etc/sysconfig/sbd and `sbd dump` output, in one text or several.
-    `texts` has pairs of source name and text."""
-    values: dict[str, tuple[str, Place]] = {}
+    `texts` has pairs of source name and text, and `hosts` has the host of each, if known."""
+    copies: list[tuple[str, dict[str, tuple[str, Place]]]] = []
     headers: dict[str, dict[int, Place]] = {"watchdog": {}, "msgwait": {}}
     doubts: list[Doubt] = []
-    for source, whole in texts:
+    for (source, whole), host in zip(texts, hosts or [""] * len(texts), strict=True):
         own = {}
         for number, line in enumerate(whole.lstrip("\ufeff").splitlines(), 1):
             place = Place(source, number)
             if match := _ASSIGNMENT.match(line):
                 if match[1] in SBD_VARIABLES_READ:
                     own[match[1]] = (_value(match[2], place), place)
-                elif SBD_VARIABLES.entry(match[1]) is None:
+                elif SBD_VARIABLES.entry(match[1]):
+                    own[match[1]] = (match[2].partition("#")[0].strip("\"' \t"), place)
+                else:
                     reason = f"quorate does not know the SBD variable {written(match[1])}"
                     doubts.append(Doubt(reason, SBD_VARIABLES.unknown, place=place))
             elif match := _HEADER.match(line):
@@ -76,16 +97,27 @@ def read_sbd(texts: Sequence[tuple[str, str]], add_note: AddNote = lambda _: Non
             elif not _WITHOUT_EFFECT.match(line):
                 reason = "quorate cannot read a line in the SBD settings"
                 doubts.append(Doubt(reason, place=place))
-        values = values or own
-        for key in sorted(SBD_VARIABLES_READ - {"SBD_DELAY_START"}):
-            if own and _Variables(own, add_note).text(key) != _Variables(values, add_note).text(
-                key
-            ):
-                reason = f"another file has a different {key}; supply only one of the files"
-                raise InputError(reason, _Variables(own, add_note).place(key) or Place(source))
+        if own.keys() & SBD_VARIABLES_READ:
+            copies.append((host, own))
     if not texts:
         return None
+    places = [next(place for _, place in own.values()) for _, own in copies]
+    names = member_names([host for host, _ in copies], places)
+    members = [*map(_member_settings, names, places, (own for _, own in copies))]
+    for note in AGREEMENT.notes(members):
+        add_note(note)
+    # Pacemaker cannot see sbd's default timeout, so a copy without the variable is the worst case.
+    values = min((own for _, own in copies), key=lambda own: _TIMEOUT in own, default={})
     return _converted(_Variables(values, add_note), headers, doubts, Place(texts[0][0]))
+
+
+def _member_settings(
+    node: str, place: Place, variables: Mapping[str, tuple[str, Place]]
+) -> MemberSettings:
+    """Leave out what only restates a default: empty variables, and -n with the node's own name."""
+    own_name = re.compile(rf"(?<!\S)-n *{re.escape(node)}(?!\S)")
+    values = {key: (own_name.sub("", text), at) for key, (text, at) in variables.items() if text}
+    return MemberSettings(node, place, values)
 
 
 def _value(text: str, place: Place) -> str:
@@ -132,7 +164,7 @@ def _converted(
     doubts += _refused_by_sbd(variables, len(paths), watches_pacemaker=watches_pacemaker)
     device = last.get("-w", variables.text("SBD_WATCHDOG_DEV"))
     has_device = device != "/dev/null"
-    if has_device and not re.fullmatch(r"/dev/.*(?:watchdog|wd).*", device):
+    if has_device and not _WATCHDOG.fullmatch(device):
         place = variables.place("SBD_OPTS" if "-w" in last else "SBD_WATCHDOG_DEV")
         doubts.append(Doubt(f"quorate does not know the watchdog {written(device)}", place=place))
     has_time = bool(paths) or timeout >= 1000

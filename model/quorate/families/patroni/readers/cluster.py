@@ -23,7 +23,12 @@ from quorate.families.patroni.readers.dynamic import (
     read_dynamic,
     skips_restart,
 )
-from quorate.families.patroni.readers.postgresql import Server, not_streaming, read_servers
+from quorate.families.patroni.readers.postgresql import (
+    Server,
+    compare_servers,
+    not_streaming,
+    read_servers,
+)
 from quorate.families.patroni.readers.setups import Setup, leaves, read_setups
 from quorate.families.patroni.readers.status import Status, read_status
 from quorate.families.patroni.readers.store import check_store, contacts, etcd_from_contacts
@@ -114,6 +119,7 @@ def read_cluster(reading: Reading) -> PatroniCluster:
         has_leader = status is not None and any(row.role == "Leader" for row in status.rows)
         check_store(reading, [*setups.values()], etcd, hosts, has_leader=has_leader)
     check_connections(reading, [*servers.values()], dynamic, has_run=status is not None)
+    compare_servers(reading, servers)
     down = _stopped(reading, servers, status, nodes)
     if not reading.instances("patroni"):
         reading.join_unconfirmed()

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.families.deployment.hosts import Process, remote
-from quorate.families.deployment.reading import ALL, SURVIVAL, WRITES, Claims, Reading
+from quorate.families.deployment.reading import ALL, SURVIVAL, WRITES, Reading
 from quorate.families.deployment.values import Value, from_yaml, port_of
 from quorate.families.etcd.config import EtcdMember
 from quorate.families.etcd.readers.cluster import Found
@@ -20,17 +20,6 @@ from quorate.families.patroni.readers.dcs_servers import (
 from quorate.families.patroni.readers.setups import Setup
 from quorate.families.patroni.readers.store import addresses_in
 from quorate.families.patroni.settings import STORES
-
-_SHARED: Mapping[str, tuple[str, Claims]] = {
-    "consul.dc": ("", ALL),
-    "kubernetes.namespace": ("default", ALL),
-    "kubernetes.labels": ("", ALL),
-    "kubernetes.scope_label": ("cluster-name", ALL),
-    "kubernetes.use_endpoints": ("false", ALL),
-    "kubernetes.context": ("", ALL),
-    "raft.password": ("", SURVIVAL),
-}
-"""The settings on which all members must agree, with their defaults and what is at stake."""
 
 
 @dataclass(frozen=True)
@@ -104,15 +93,6 @@ def _voter(name: str, process: Process) -> Found:
 
 
 def _check_settings(reading: Reading, files: Sequence[Value]) -> None:
-    def spelled(value: Value, default: str) -> str:
-        if isinstance(value.data, dict):
-            return str(sorted((key, inner.text) for key, inner in value.leaves()))
-        return value.text or default
-
-    for key, (default, claims) in _SHARED.items():
-        if len({spelled(file[key], default) for file in files}) > 1:
-            reason = f"{key} differs between the members, so they may not form one cluster"
-            reading.unknown(claims, files[0][key].place, reason)
     for file in files:
         if file["consul.checks"].data not in (None, [], "", "[]"):
             reason = "with consul.checks, a failed check can delete the leader key before ttl"

@@ -9,11 +9,19 @@ from pathlib import Path
 from quorate.errors import Place
 from quorate.families.deployment.hosts import TOP
 from quorate.families.deployment.reading import DATA, SURVIVAL, WRITES, Reading, Text
-from quorate.families.deployment.values import Value, from_yaml, lines_of
+from quorate.families.deployment.values import Value, from_yaml, key_name, lines_of
+from quorate.families.kit.agreement import MemberSettings
 from quorate.families.kit.runs import named
 from quorate.families.patroni.config import Dynamic
 from quorate.families.patroni.readers.setups import Setup, leaves, parsed
-from quorate.families.patroni.settings import DURABLE, LOCAL, PARAMETERS, SHARED_ONLY
+from quorate.families.patroni.settings import (
+    AGREEMENT,
+    DURABLE,
+    LOCAL,
+    PARAMETERS,
+    SHARED_ONLY,
+    STORES,
+)
 from quorate.families.patroni.value_types import OFF
 
 _LINE = re.compile(r"([\w.]+)\s*=?\s*(?:'([^']*)'|([^\s#]*))")
@@ -34,6 +42,8 @@ class Server:
     state: Value
     configured: dict[str, Value] = field(default_factory=dict)
     hba: list[Value] = field(default_factory=list)
+    altered: dict[str, Value] = field(default_factory=dict)
+    """The parameters that ALTER SYSTEM has set."""
 
     @property
     def name(self) -> str:
@@ -53,6 +63,32 @@ class Server:
         path = f"postgresql.parameters.{name}"
         found = self.state["pg_settings"][name] or self.settings.get(path)
         return found or self.configured.get(name) or self.setting(path)
+
+    def compared(self, servers: Sequence["Server"]) -> MemberSettings:
+        """The settings in effect. A parameter is unknown if only other servers' files show it."""
+
+        def by_path(parameters: Mapping[str, Value]) -> dict[str, Value]:
+            return {f"postgresql.parameters.{name}": own for name, own in parameters.items()}
+
+        values: dict[str, tuple[str | None, Place]] = {}
+        has_file = self.configured.keys() - self.altered.keys()
+        for other in servers:
+            unseen = {
+                **other.state["pg_settings"].entries,
+                **({} if has_file else other.configured),
+            }
+            paths = by_path({name: unseen[name] for name in unseen if name not in other.altered})
+            values |= dict.fromkeys(paths, (None, self.own.place))
+        overriding = by_path({**self.altered, **self.state["pg_settings"].entries})
+        for path, value in {**by_path(self.configured), **self.settings, **overriding}.items():
+            if value.data != "" or path.startswith("postgresql."):
+                values[key_name(path)] = (value.flat_text, value.place)
+        if not self.setup.is_whole:
+            # The image may set anything, except that the DCS must be named in the same way.
+            names = (path for other in servers for path in other.settings if path not in values)
+            hidden = [path for path in names if not path.startswith(tuple(STORES))]
+            values |= dict.fromkeys(hidden, (None, self.own.place))
+        return MemberSettings(self.setup.process.name, self.own.place, values)
 
 
 def read_servers(
@@ -81,6 +117,11 @@ def read_servers(
     for file in reading.take("postgresql.conf"):
         _check_file(reading, file, _owners(file, servers), dynamic)
     return servers
+
+
+def compare_servers(reading: Reading, servers: Mapping[str, Server]) -> None:
+    configured = [server for server in servers.values() if server.own]
+    reading.compare(AGREEMENT, [server.compared(configured) for server in configured])
 
 
 def _owners(file: Text, servers: Mapping[str, Server]) -> list[Server]:
@@ -138,9 +179,10 @@ def _check_file(reading: Reading, file: Text, owners: Sequence[Server], dynamic:
     """ALTER SYSTEM wins over Patroni, and a changed file takes effect at the next reload."""
     is_reported = all(server.state["pg_settings.synchronous_commit"] for server in owners)
     settings = dict(_parameters(reading, file, [], is_reported=is_reported))
+    is_altered = ".auto." in file.path.name
     for server in owners:
         server.configured.update(settings)
-    is_altered = ".auto." in file.path.name
+        server.altered.update(settings if is_altered else {})
     for name, value in settings.items():
         if value.problem:
             # PostgreSQL checks only the last value of a parameter (G3).

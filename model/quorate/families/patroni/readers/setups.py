@@ -231,6 +231,7 @@ def read_setups(reading: Reading) -> tuple[dict[str, Setup], list[Value]]:
         setups[name] = setup
         reading.assembly.stores(setup.process, settings["postgresql.data_dir"].text)
         look_up(reading, LOCAL, settings)
+        _check_watchdog(reading, settings["watchdog"])
     for key, default in (("scope", ""), ("namespace", "service")):
         _refuse_mismatch(key, default, [setup.settings[key] for setup in setups.values()])
     if len({bool(s.settings["etcd"]) for s in setups.values() if s.is_whole}) > 1:
@@ -246,6 +247,15 @@ def read_setups(reading: Reading) -> tuple[dict[str, Setup], list[Value]]:
             claims=ALL,
         )
     return setups, shown
+
+
+def _check_watchdog(reading: Reading, watchdog: Value) -> None:
+    """A member that requires a watchdog does not become the leader without one (W1)."""
+    device = watchdog["device"]
+    is_watchdog = re.fullmatch(r"/dev/.*(?:watchdog|wd).*", device.text)
+    if watchdog["mode"].data == "required" and device.is_literal and not is_watchdog:
+        reason = "watchdog.device does not look like a watchdog, so this member may never lead"
+        reading.unknown(WRITES, device.place, f"{reason}; use a device such as /dev/watchdog")
 
 
 def _refuse_mismatch(key: str, default: str, values: Sequence[Value]) -> None:

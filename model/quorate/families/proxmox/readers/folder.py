@@ -11,7 +11,13 @@ from quorate.checker.family import head_of
 from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.corosync.recognition import is_conf, is_status, shows_votes, texts_in
+from quorate.families.corosync.recognition import (
+    copies_on_nodes,
+    is_conf,
+    is_status,
+    shows_votes,
+    texts_in,
+)
 from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.kit.empty_files import empty_files
 from quorate.families.kit.health.recognition import resembles_status
@@ -198,7 +204,8 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
     paths = _find(named, report)
     given = Shown()
     if conf := paths.files.pop("corosync.conf", None):
-        given.corosync.add_file(conf)
+        for copy in (conf, *copies_on_nodes(paths.root), *copies_on_nodes(paths.root / "nodes")):
+            given.corosync.add_file(copy)
     for path in paths.statuses.values():
         given.add_file(path)
     pasted_by_name = {shown(path) for path in named if pasted_text(path)}

@@ -28,6 +28,7 @@ from quorate.families.sentinel.readers.access import Access, is_forwarded
 from quorate.families.sentinel.readers.defects import report
 from quorate.families.sentinel.readers.setups import Directive, Setup, read_setups
 from quorate.families.sentinel.readers.status import Status, entries_in
+from quorate.families.sentinel.settings import AGREEMENT
 from quorate.families.sentinel.timers import FAILOVER_TIMEOUT, REPLICATION_TIMERS
 
 _SERVER_SETTINGS = {
@@ -82,6 +83,7 @@ class _Group:
                 self.assembly.stores(self.processes[setup], path)
         self.setting_places: dict[str, Place] = {}
         self.mentioned: dict[tuple[str, ...], Process] = {}
+        self.chained: set[_Id] = set()
         self.flags = dict(self._outputs())
         sources = (server.source for server in self.servers if server.source)
         for directive in (*self._known("monitor"), *self._known("known-replica"), *sources):
@@ -349,8 +351,15 @@ class _Group:
         replica, or one that follows another master."""
         known, members = {master, *map(self._id, self._known("known-replica"))}, {}
         given = self._by_id(self.servers)
+        sources = {own: self._id(s.source) if s.source else own for own, s in given.items()}
+        replicas = (known | {own for own in given if sources[own] == master}) - {master}
         for own, setup in given.items():
-            source = self._id(setup.source) if setup.source else own
+            source = sources[own]
+            if own not in known and source in replicas:
+                self._note_chain(setup, source, given.get(master), len(replicas))
+                if own in self.chained:
+                    members[own] = setup
+                continue
             if own not in known and source != master:
                 if master not in given and not setup.source:
                     reason = "the sentinels do not monitor the address and port of this master"
@@ -369,6 +378,25 @@ class _Group:
                 self.reading.unknown(WRITES, setup.last("replicaof").place, reason)
             members[own] = setup
         return members
+
+    def _note_chain(self, setup: Setup, source: _Id, master: Setup | None, replicas: int) -> None:
+        """Report a replica of a replica (R11). It is a defect if the master needs that replica.
+
+        The model has no chains, so it then describes the cluster with the defect corrected.
+        """
+        own, place, limits = self._id(setup), setup.last("replicaof").place, master or setup
+        follower, relay = named([own.host]), named([source.host])
+        problem = f"{follower} follows the replica {relay}"
+        remedy = f"point replicaof on {follower} at the master"
+        needed = limits.number("min-replicas-max-lag") and limits.number("min-replicas-to-write")
+        if needed < replicas:
+            text = f"{problem}, so the sentinels cannot promote it, and it is left out; {remedy}"
+            self.reading.note(NoteKind.WARNING, place, text, id="no-member")
+            return
+        self.chained.add(own)
+        harm = f"writes stop if {relay} crashes" if needed == replicas else "all writes are refused"
+        problem += f" and does not count for the master's min-replicas-to-write, so {harm}"
+        report(self.reading, place, problem, remedy, id="chained-replica")
 
     def _nodes(
         self, running: Sequence[_Id], master: _Id, given: Mapping[_Id, Setup]
@@ -399,7 +427,9 @@ class _Group:
                 reading.missing(WRITES, reading.place, f"the files show no replica; {SUBFOLDERS}")
         for setup in self.current:
             known = {master, *map(self._id, self._known("known-replica", setup))}
-            if setup.value("sentinel.myid") and (strangers := sorted({*running} - known)):
+            if setup.value("sentinel.myid") and (
+                strangers := sorted({*running} - known - self.chained)
+            ):
                 reason = (
                     "this sentinel has not discovered the replica on "
                     f"{named([s.host for s in strangers])}"
@@ -466,6 +496,8 @@ class _Group:
             self.reading, [*members.values()], self.sentinels, self.name, is_seen_working=is_working
         )
         access.check()
+        self._compare(access.servers)
+        self._compare(self.sentinels)
         names = sorted({server.host for server in servers} | {monitor.host for monitor in monitors})
         cluster = SentinelCluster(
             self.name,
@@ -487,6 +519,13 @@ class _Group:
             other_timers=(*self._other_timers(),),
             places=self._places(cluster, [*members.values()]) | self.setting_places,
         )
+
+    def _compare(self, setups: Sequence[Setup]) -> None:
+        ids = [*map(self._id, setups)]
+        share_hosts = len({own.host for own in ids}) < len(ids)
+        names = (f"{own.host}:{own.port}" if share_hosts else own.host for own in ids)
+        pairs = zip(setups, names, strict=True)
+        self.reading.compare(AGREEMENT, [setup.compared(name, self.name) for setup, name in pairs])
 
     def _note_single_sentinel(self, servers: Sequence[Server], monitors: Sequence[Monitor]) -> None:
         """Warn about a sentinel whose loss no check notices, because no server is lost with it."""

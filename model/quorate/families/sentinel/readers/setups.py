@@ -16,6 +16,7 @@ from quorate.families.deployment.reading import ALL, Reading, Text
 from quorate.families.deployment.records import Instance, volume_at
 from quorate.families.deployment.storage import is_in_memory
 from quorate.families.deployment.values import Value, has_placeholder, lines_of, words_of
+from quorate.families.kit.agreement import MemberSettings
 from quorate.families.kit.runs import named
 from quorate.families.kit.settings import Harmless, Version
 from quorate.families.sentinel.readers.defects import has_variable, report, shows_all_settings
@@ -114,6 +115,25 @@ class Setup:
 
     def is_yes(self, name: str) -> bool:
         return self.get(name) is True
+
+    def joined(self, name: str) -> str:
+        """The arguments of all lines of a directive that adds up."""
+        return " ".join(word for line in self.every(name) for word in line.arguments)
+
+    def compared(self, member: str, group: str) -> MemberSettings:
+        """The directives in effect, without those about other masters than `group`."""
+        values: dict[str, tuple[str | None, Place]] = {}
+        for line in self.directives:
+            name, arguments = line.name, line.arguments
+            if name in (*ABOUT_A_MASTER, "sentinel.monitor"):
+                if arguments[0] != group:
+                    continue
+                arguments = arguments[1:]
+            if not line.spelling or is_directive(line.spelling):
+                text = self.joined(name) if name in LISTS else " ".join(arguments)
+                is_usable = line.parsed is not None and "#" not in arguments
+                values[name] = (text if is_usable else None, line.place)
+        return MemberSettings(member, self.place, values, self.version)
 
     @property
     def rejected(self) -> set[str]:

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import suppress
 from itertools import chain
 from typing import NamedTuple
 
@@ -14,7 +15,7 @@ from quorate.families.sentinel.readers.releases import first_versions, is_direct
 from quorate.families.sentinel.readers.setups import Directive, Setup
 from quorate.families.sentinel.readers.versions import VersionNeeds
 from quorate.families.sentinel.settings import ABOUT_A_MASTER, ARGUMENTS, LISTS, SETTINGS
-from quorate.families.sentinel.value_types import SIZE
+from quorate.families.sentinel.value_types import SIZE, buffer_limits
 
 TLS_PROTOCOLS = frozenset({"tlsv1", "tlsv1.1", "tlsv1.2", "tlsv1.3"})
 
@@ -198,3 +199,13 @@ def check_limits(reading: Reading, setup: Setup, group: str, connections: int) -
             elif name == "sentinel.down-after-milliseconds":
                 remedy = "set it to 2000 or more"
             reading.unknown(SURVIVAL, line.place, f"{reason}; {remedy}")
+    syncs = setup.value("sentinel.parallel-syncs", group)
+    if re.fullmatch(r"0+|-[0-9]+", syncs.text):  # R10
+        reason = "parallel-syncs lets no replica follow a new master until failover-timeout"
+        reading.unknown(SURVIVAL, syncs.place, f"{reason}; set it to 1")
+    with suppress(ValueError):  # A template hides the sizes.
+        name = "client-output-buffer-limit"
+        limits = buffer_limits(setup.joined(name)).values()
+        if any(0 < size < 10**6 for limit in limits for size in limit[:2]):
+            reason = f"{name} is so low that replicas or sentinels may be disconnected"
+            reading.unknown(SURVIVAL, setup.last(name).place, f"{reason}; raise it well above 1mb")
