@@ -23,6 +23,7 @@ pytestmark = pytest.mark.slow
 REDIS, PATRONI = example("sentinel-three-hosts"), example("patroni-synchronous")
 HANA, CEPH = example("pacemaker-sap-hana.crm"), example("proxmox-ceph")
 [CONF] = example("corosync-three-nodes.conf").files().values()
+ALTERED = PATRONI.add("db2/postgresql.auto.conf", "# It will be overwritten by the ALTER SYSTEM")
 DISK = "SBD_DEVICE=/dev/disk/by-id/scsi-sbd"
 WARNING, DOUBT = "members-differ", "members-conflict"
 
@@ -32,7 +33,8 @@ def differences(loaded):
 
 
 def load(given, folder):
-    return read_inputs([given.save(folder)], None)
+    [loaded] = read_inputs([given.save(folder)]).loaded
+    return loaded
 
 
 def with_patroni(path, **values):
@@ -136,7 +138,7 @@ def test_one_member_may_write_a_default_but_no_other_value(tmp_path, name, same,
     assert not differences(quorate.load(same.save(tmp_path / "same")))
     notes = quorate.load(changed.save(tmp_path / "changed")).notes
     visible = (n for n in notes if n.kind in {NoteKind.WARNING, NoteKind.UNSUPPORTED})
-    assert any(name[:35] in note.text for note in visible)
+    assert any(name.rpartition(".")[2][:25] in note.text for note in visible)
 
 
 DIFFERENT = {
@@ -146,12 +148,13 @@ DIFFERENT = {
         with_redis("sentinel failover-timeout sessions 9000", "sentinel"),
         WARNING,
     ),
-    "archive_mode": (PATRONI.add("db2/postgresql.auto.conf", "archive_mode = 'on'"), WARNING),
+    "archive_mode": (ALTERED.add("db2/postgresql.auto.conf", "archive_mode = 'on'"), WARNING),
     "bin_dir": (
         with_patroni("postgresql.bin_dir", db1="/opt/pg16", db2="/usr/pgsql-15/bin"),
         DOUBT,
     ),
-    "crypto_cipher": (copies(re.sub(".*crypto_.*", "", CONF)), DOUBT),
+    "use_endpoints": (with_patroni("kubernetes.use_endpoints", db2=True), DOUBT),
+    "crypto_cipher": (copies(in_totem("crypto_cipher: aes256\ncrypto_hash: sha256")), DOUBT),
     "ring0_addr": (copies(CONF.replace("ring0_addr: 192", "ring0_addr: 193", 1)), DOUBT),
     "mcastport": (copies(in_totem("interface {\nlinknumber: 0\nmcastport: 5500\n}")), DOUBT),
     "netmtu": (copies(in_totem("netmtu: 1400")), WARNING),
@@ -159,6 +162,10 @@ DIFFERENT = {
     "config_version": (pasted(in_totem("config_version: 7")), DOUBT),
     "totem.key": (
         file("corosync.conf", CONF).add("node2/corosync.conf", in_totem("key: k")),
+        DOUBT,
+    ),
+    "coefficient": (
+        file("node1.conf", CONF).add("corosync.conf.node2", in_totem("token_coefficient: 1")),
         DOUBT,
     ),
     "join": (hana_copy("join: 70"), DOUBT),
@@ -174,7 +181,7 @@ def test_a_difference_names_the_setting_and_the_member(tmp_path, name):
     given, id = DIFFERENT[name]
     [note] = differences(load(given, tmp_path))
     assert (note.id, note.kind) == (id, NoteKind.WARNING)
-    assert re.search(rf"{name}.* on [a-z]+2 differ", note.text)
+    assert re.search(rf"{name}.* on [a-z]+2\b", note.text)
 
 
 @pytest.mark.parametrize(
@@ -185,7 +192,7 @@ def test_a_difference_names_the_setting_and_the_member(tmp_path, name):
         with_etcd("quota-backend-bytes: 2147483648\nlog-level: debug"),
         with_patroni("postgresql.bin_dir", db1="/usr/lib/postgresql/16/bin", db2="/usr/pgsql-16"),
         with_patroni("postgresql.parameters.archive_timeout", db1=60, db2="1min", db3="60s"),
-        copies(in_totem("secauth: on\ntoken: 3000", re.sub(".*crypto_.*", "", CONF))),
+        copies(in_totem("secauth: off\ncrypto_hash: none\ntoken: 3000")),
         pasted(f"{CONF}logging {{\ndebug: on\n}}"),
         hana_copy("join: 50"),
         pve_copy("# A comment"),
@@ -207,13 +214,13 @@ def test_other_spellings_and_per_member_settings_agree(tmp_path, given):
         ("*/etcd.yml", "max-concurrent-streams: {}", 1000, 1),
         ("*/etcd.yml", "tls-max-version: TLS1.2\ntls-min-version: {}", "TLS1.2", "TLS1.3"),
         ("*/patroni.yml", "watchdog:\n  mode: required\n  device: /dev/{}", "watchdog0", "null"),
-        ("db1/postgresql.auto.conf", "wal_receiver_status_interval = {}", "1s", 0),
-        ("db1/postgresql.auto.conf", "wal_receiver_timeout = {}", "30s", 30),
-        ("db1/postgresql.auto.conf", "max_standby_streaming_delay = {}", "3min", -1),
+        ("db2/postgresql.auto.conf", "wal_receiver_status_interval = {}", "1s", 0),
+        ("db2/postgresql.auto.conf", "wal_receiver_timeout = {}", "30s", 30),
+        ("db2/postgresql.auto.conf", "max_standby_streaming_delay = {}", "3min", -1),
     ],
 )
 def test_a_value_that_can_stop_replication_is_doubted(tmp_path, pattern, line, safe, harmful):
-    cluster = REDIS if re.search("redis|sentinel", pattern) else PATRONI
+    cluster = REDIS if re.search("redis|sentinel", pattern) else ALTERED
     for folder, value in {"safe": safe, "harmful": harmful}.items():
         path = cluster.add(pattern, line.format(value)).save(tmp_path / folder)
         assert bool(quorate.load(path).config.unmodelled) == (value == harmful)
@@ -225,6 +232,12 @@ def test_a_chained_replica_is_a_defect_if_the_master_needs_it(tmp_path, needed, 
     loaded = load(chain.add("*/redis.conf", f"min-replicas-to-write {needed}"), tmp_path)
     [note] = (note for note in loaded.notes if "cache3 follows the replica cache2" in note.text)
     assert note.id == id
+
+
+def test_copies_that_are_named_one_by_one_are_one_cluster(tmp_path):
+    folder = copies(in_totem("token: 5000")).save(tmp_path)
+    [loaded] = read_inputs(sorted(folder.glob("*/corosync.conf"))).loaded
+    assert [note.id for note in differences(loaded)] == [DOUBT]
 
 
 def test_a_shared_client_url_identifies_no_host(tmp_path):

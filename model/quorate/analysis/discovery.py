@@ -360,9 +360,11 @@ def _covers(whole: Found, part: Found, parts: Sequence[Found]) -> bool:
     if family == "pacemaker" and any(cib.parent != whole.path for cib in cibs_in(whole.path)):
         return part.nodes <= whole.nodes  # A support archive has a copy from each node.
     copies = copies_on_nodes(whole.path) if part.family == "corosync" else []
-    if part.path in copies:
+    is_namesake = copies and part.loaded and part.loaded.config.name == whole.loaded.config.name
+    if part.path in copies and (is_namesake or not is_at_top):
         return bool(part.nodes & whole.nodes)  # The reader has compared the nodes' copies.
-    rivals = [one for one in parts if one.family == part.family and one.path not in copies]
+    below = [path for path in copies if path.parent != whole.path]
+    rivals = [one for one in parts if one.family == part.family and one.path not in below]
     if len(rivals) == 1:
         is_same = part.nodes <= whole.nodes
         return (is_same or part.family == family) if is_at_top else is_same and bool(part.nodes)

@@ -120,7 +120,6 @@ def test_what_the_files_do_not_show_is_a_condition(load, files, condition):
         (members(LOCAL_AGENT, ""), "no DCS section"),
         (members(LOCAL_AGENT, "consul: {checks: [serfHealth]}"), "consul.checks"),
         (members(LOCAL_AGENT, "consul: {consistency: stale}"), "consul.consistency"),
-        (members("kubernetes: {}", "kubernetes: {use_endpoints: true}"), "use_endpoints differs"),
         (members(raft(1, 2, 3), raft(2, 1)), "disagree about the Raft members"),
         (members(raft(1, 2), raft(1, 2)), "disagree about the Raft members"),
         (compose("consul: {host: c1}", **consuls(3, "-dev")), "join one cluster"),

@@ -248,7 +248,7 @@ def export(folder, tmp_path):
 def test_an_export_has_what_the_servers_report(export):
     files = EXAMPLE | {f"db{n}/state.json": state()["db2/state.json"] for n in (1, 3)}
     loaded = quorate.load(export("patroni", files | state("local"), "db1", "db2", "db3"))
-    assert (loaded.notes, conditions(loaded)) == ((), "")
+    assert ([note.id for note in loaded.notes], conditions(loaded)) == (["members-differ"], "")
     assert loaded.config.constants()["local_committers"] == {"db2"}
 
 

@@ -133,7 +133,7 @@ def test_an_included_file_counts_where_it_is_included(load):
     files = added(SENTINEL, "include /etc/redis/more.conf", "h2/redis.conf")
     loaded = load(files | {"h2/more.conf": "appendonly no\n"})
     assert [server.persistence for server in loaded.config.servers] == ["log", "snapshots", "log"]
-    assert not loaded.notes
+    assert [*notes(loaded)] == ["members-differ"]
 
 
 def test_of_several_masters_the_supplement_chooses_one(folder):

@@ -104,10 +104,12 @@ def altered(line):
 )
 def test_a_mistake_gets_one_note_with_its_line(load, *, form, start, bad, good, note_id):
     loaded = load(form(start + bad))
-    assert [*notes(loaded)] == [note_id]
+    # Only one member is changed, so a valid value may differ from the other members' values.
+    assert [note.id for note in loaded.notes if note.place == loaded.notes[0].place] == [note_id]
+    assert {*notes(loaded)} <= {note_id, "members-differ"}
     assert loaded.notes[0].place.line
     assert bool(loaded.defects) is (note_id != FALLBACK)
-    assert not load(form(start + good)).notes
+    assert {*notes(load(form(start + good)))} <= {"members-differ"}
 
 
 def test_the_model_uses_patronis_fallbacks(load):

@@ -56,11 +56,26 @@ def is_node_in(name: str, configuration: Path) -> bool:
     return bool(short and re.search(pattern, head_of(configuration)))
 
 
+def _folder_of_copy(path: Path) -> Path | None:
+    """The cluster's folder, if a subfolder, file name or prompt shows whose corosync.conf it is."""
+    if path.name == "corosync.conf":
+        home = next((p for p in path.parents if p.name not in {"etc", "corosync"}), path.parent)
+        return home.parent if is_node_in(home.name, path) else None
+    if not is_conf(path, head := head_of(path)):
+        return None
+    label = re.sub(r"[-_.]?corosync[-_.]?(?:conf[-_.]?)?", "", path.name)
+    hosts = re.findall(rb"(?m)^\[?\w++@([\w-]++).{0,200}corosync\.conf", head)
+    is_copy = any(is_node_in(name, path) for name in (label, *map(bytes.decode, hosts[:1])))
+    return path.parent if is_copy else None
+
+
 def copies_on_nodes(folder: Path) -> list[Path]:
-    """The copies of corosync.conf in the subfolders that are named after their nodes."""
-    places = ("", "corosync/", "etc/corosync/")
-    paths = sorted(path for place in places for path in folder.glob(f"*/{place}corosync.conf"))
-    return [path for path in paths if is_node_in(path.relative_to(folder).parts[0], path)]
+    """The copies of corosync.conf in a cluster's folder that come from particular nodes."""
+    below = (f"*/{place}corosync.conf" for place in ("", "corosync/", "etc/corosync/"))
+    paths = {path for pattern in ("*.conf*", "*.txt", *below) for path in folder.glob(pattern)}
+    return sorted(
+        path for path in paths if os.path.isfile(path) and _folder_of_copy(path) == folder
+    )
 
 
 def shows_votes(path: Path) -> bool:
@@ -76,8 +91,8 @@ def shows_state(path: Path) -> bool:
 
 
 def groups_in(paths: Sequence[Path]) -> Iterator[list[Path]]:
-    """Each corosync.conf, with every status that can only be of its cluster: it is the only one
-    whose name fits, or the only such one in the same folder."""
+    """Each corosync.conf, with other nodes' copies and every status that can only be of its
+    cluster: it is the only one whose name fits, or the only such one in the same folder."""
     heads = {path: with_rest(path, head_of(path)) for path in paths}
     groups = {path: [path] for path, head in heads.items() if is_conf(path, head)}
     statuses = [path for path in paths if path not in groups and shows_state(path)]
@@ -88,6 +103,12 @@ def groups_in(paths: Sequence[Path]) -> Iterator[list[Path]]:
         return match[1].strip() if match else ""
 
     names = {conf: name(conf, "cluster_name") for conf in groups}
+    firsts = {(c.parent, names[c]): c for c in groups if c.name == "corosync.conf"}
+    for conf in names:
+        folder = _folder_of_copy(conf)
+        first = firsts.setdefault((folder, names[conf]), conf) if folder else conf
+        if first != conf and first in groups:
+            groups[first] += groups.pop(conf)
     for status in statuses:
         own = name(status, "Name")
         fitting = [conf for conf in groups if not own or names[conf] in {"", own}]

@@ -213,7 +213,7 @@ SETTINGS = SettingsTable[Claims](
 AGREEMENT = Agreement(
     SETTINGS,
     per_member="name *-dir *-urls *-file *allowed-* host-whitelist cors initial-cluster-state "
-    "discovery* log* *-log-* debug metrics enable-pprof *tracing* *warning-* socket-* proxy-* "
+    "discovery* log* *-log-* debug metrics enable-pprof *tracing* *warning-* socket-* proxy* "
     "root-password* unsupported-arch*",
     checked_elsewhere="initial-cluster initial-cluster-token force-new-cluster *auto-tls",
     defaults={

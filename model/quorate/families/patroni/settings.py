@@ -363,7 +363,8 @@ AGREEMENT = Agreement(
         "pgbackrest.* wal_?.* barman.* pg_probackup.* pg_ident",
     ),
     checked_elsewhere="scope namespace restapi.* ctl.* postgresql.authentication.* "
-    f"postgresql.pg_hba {_FROM_THE_DCS} {' '.join(entry.names for entry in IN_ETCD)}",
+    "postgresql.pg_hba postgresql.parameters.ssl "
+    f"{_FROM_THE_DCS} {' '.join(entry.names for entry in IN_ETCD)}",
     essential="postgresql.bin_dir consul.dc raft.password "
     + within("kubernetes", "namespace labels labels.* scope_label use_endpoints context"),
     defaults={

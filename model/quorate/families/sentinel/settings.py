@@ -265,7 +265,7 @@ AGREEMENT = Agreement(
         **dict.fromkeys(("import-mode", "mptcp", "repl-mptcp"), "no"),
     },
     meanings={
-        "client-output-buffer-limit": lambda text: (*types.buffer_limits(text).values(),),
+        "client-output-buffer-limit": lambda text: (*types.buffer_limits(text).items(),),
         "loadmodule": lambda text: frozenset(re.findall(r"[^/ ]++(?<=\.so)", text)),
         "notify-keyspace-events": frozenset,
     },

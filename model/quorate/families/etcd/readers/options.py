@@ -113,16 +113,9 @@ def merged(setups: Sequence[Setup]) -> Setup:
 
 
 def read_setups(reading: Reading, versions: Versions) -> Iterator[Setup]:
-    deployed = []
     for instance in reading.instances("etcd"):
         version = instance.version or versions.on(instance.unit.name)
-        deployed.append((*_of_instance(reading, instance, version), instance, version))
-    for options, kind, instance, version in deployed:
-        addresses = _addresses(options, [other for other, *_ in deployed])
-        process = reading.assembly.start(instance, options["name"].text, addresses)
-        reading.assembly.stores(process, options["data-dir"].text or f"{process.name}.etcd")
-        reading.assembly.stores(process, options["wal-dir"].text)
-        yield Setup(options, process, kind, version, has_unseen_variables=not kind)
+        yield _of_instance(reading, instance, version)
     reading.set_aside("etcd")
     files = reading.take("etcd manifest", "etcd yaml", "etcd environment", "etcd arguments")
     given = []
@@ -149,8 +142,7 @@ def read_setups(reading: Reading, versions: Versions) -> Iterator[Setup]:
         yield Setup(options, process, file.kind, version, has_unseen, is_export)
 
 
-def _of_instance(reading: Reading, instance: Instance, version: Version) -> tuple[Value, str]:
-    """Return the options of an instance, and the kind of their file."""
+def _of_instance(reading: Reading, instance: Instance, version: Version) -> Setup:
     flags = _flags(reading, instance.arguments, {})
     # An image's profile adds defaults, which the image may not pass on as variables.
     given = {k: v for k, v in instance.environment.items() if v.place is not instance.place}
@@ -164,7 +156,11 @@ def _of_instance(reading: Reading, instance: Instance, version: Version) -> tupl
         options, kind = _from_yaml(file), "etcd yaml"
     else:
         options = _parsed(options, "flags")
-    return without_ignored(options, version), kind
+    options = without_ignored(options, version)
+    process = reading.assembly.start(instance, options["name"].text, _addresses(options))
+    reading.assembly.stores(process, options["data-dir"].text or f"{process.name}.etcd")
+    reading.assembly.stores(process, options["wal-dir"].text)
+    return Setup(options, process, kind, version, has_unseen_variables=not kind)
 
 
 def _check_repeated(
@@ -236,7 +232,7 @@ def _split(urls: str) -> list[str]:
     return [*filter(None, map(str.strip, without_logins(urls).split(",")))]
 
 
-def _addresses(options: Value, members: Sequence[Value]) -> tuple[str, ...]:
+def _addresses(options: Value, members: Sequence[Value] = ()) -> tuple[str, ...]:
     """A client URL that several members advertise is a load balancer's, and identifies no host."""
     peer, client = "initial-advertise-peer-urls", "advertise-client-urls"
     own = options[peer].text

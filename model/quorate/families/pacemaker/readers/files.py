@@ -151,8 +151,8 @@ def _in_folder(folder: Path) -> tuple[Path, list[Path], list[Note]]:
 
 
 def _copies(folder: Path, configurations: Sequence[Path]) -> list[Path]:
-    """Each node's own corosync.conf and SBD settings, in a subfolder that has the node's name."""
-    copies = copies_on_nodes(folder)
+    """Each node's own corosync.conf, and the SBD settings in the subfolder with its name."""
+    copies = [p for p, form in forms_of(copies_on_nodes(folder)).items() if form == "corosync"]
     for place in ("", "sysconfig/", "etc/sysconfig/", "etc/default/"):
         for path in sorted(folder.glob(f"*/{place}sbd")):
             node = path.relative_to(folder).parts[0]

@@ -205,7 +205,8 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
     given = Shown()
     if conf := paths.files.pop("corosync.conf", None):
         for copy in (conf, *copies_on_nodes(paths.root), *copies_on_nodes(paths.root / "nodes")):
-            given.corosync.add_file(copy)
+            if absolute(copy) not in paths.statuses or copy == conf:
+                given.corosync.add_file(copy)
     for path in paths.statuses.values():
         given.add_file(path)
     pasted_by_name = {shown(path) for path in named if pasted_text(path)}
