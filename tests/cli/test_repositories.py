@@ -105,8 +105,8 @@ def test_the_copies_of_corosync_conf_on_each_node_must_agree(clusters):
         file = add("corosync-three-nodes.conf", clusters / "nfs" / node / "corosync.conf")
     assert len(read_inputs([clusters]).loaded) == 4
     file.write_text(file.read_text().replace("three-nodes", "other"))
-    [error] = read_inputs([clusters]).unreadable.values()
-    assert error.place.source == str(file)
+    notes = (note for loaded in read_inputs([clusters]).loaded for note in loaded.notes)
+    assert [note.place.source for note in notes if note.id == "members-conflict"] == [str(file)]
 
 
 def test_a_settings_file_deep_in_a_cluster_is_not_ignored(clusters):

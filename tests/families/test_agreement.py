@@ -181,7 +181,7 @@ def test_a_difference_names_the_setting_and_the_member(tmp_path, name):
     given, id = DIFFERENT[name]
     [note] = differences(load(given, tmp_path))
     assert (note.id, note.kind) == (id, NoteKind.WARNING)
-    assert re.search(rf"{name}.* on [a-z]+2\b", note.text)
+    assert re.search(rf"{name}.* on [a-z.]+2\b", note.text)
 
 
 @pytest.mark.parametrize(

@@ -182,7 +182,7 @@ def test_a_conf_and_its_status_are_one_cluster_and_differences_are_warned_of(tmp
     kinds = {note.kind: note.text for note in lab.notes}
     golden(kinds[NoteKind.NOW])
     golden(kinds[NoteKind.WARNING])
-    assert len(load_all([conf, write(tmp_path / "b", 3)])) == 2
+    assert len(load_all([conf, write(tmp_path / "second", 3)])) == 2
 
 
 @pytest.mark.parametrize(

@@ -90,9 +90,9 @@ def shows_state(path: Path) -> bool:
     return is_status(head) or shows_health(path, head)
 
 
-def groups_in(paths: Sequence[Path]) -> Iterator[list[Path]]:
-    """Each corosync.conf, with other nodes' copies and every status that can only be of its
-    cluster: it is the only one whose name fits, or the only such one in the same folder."""
+def groups_in(paths: Sequence[Path], *, joins_copies: bool = False) -> Iterator[list[Path]]:
+    """Each corosync.conf, with every status that can only be of its cluster: it is the only one
+    whose name fits, or the only such one in the same folder."""
     heads = {path: with_rest(path, head_of(path)) for path in paths}
     groups = {path: [path] for path, head in heads.items() if is_conf(path, head)}
     statuses = [path for path in paths if path not in groups and shows_state(path)]
@@ -104,7 +104,7 @@ def groups_in(paths: Sequence[Path]) -> Iterator[list[Path]]:
 
     names = {conf: name(conf, "cluster_name") for conf in groups}
     firsts = {(c.parent, names[c]): c for c in groups if c.name == "corosync.conf"}
-    for conf in names:
+    for conf in names if joins_copies else ():
         folder = _folder_of_copy(conf)
         first = firsts.setdefault((folder, names[conf]), conf) if folder else conf
         if first != conf and first in groups:
@@ -127,7 +127,7 @@ class CorosyncFiles(Recogniser):
         return any(map(shows_votes, texts)) and all(shows_votes(p) or shows_state(p) for p in texts)
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
-        return [group for group in groups_in(paths) if len(group) > 1]
+        return [group for group in groups_in(paths, joins_copies=True) if len(group) > 1]
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
         own = [path for path in files if self.recognises(path, head_of(path))]

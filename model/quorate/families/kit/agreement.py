@@ -133,7 +133,8 @@ def member_names(hosts: Sequence[str], places: Sequence[Place]) -> list[str]:
     """Name the copies of a file after their hosts, or else after what tells their places apart."""
     paths = [PurePath(place.source).parts for place in places]
     files = [f"{path[-1]}:{place.line or 1}" for path, place in zip(paths, places, strict=True)]
-    for labels in (*zip(*paths, strict=False), files):
+    levels = (level for level in zip(*paths, strict=False) if len({*level}) > 1)
+    for labels in (*levels, files):
         names = [host or label for host, label in zip(hosts, labels, strict=True)]
         if len({*names}) == len(names):
             return names
