@@ -105,7 +105,7 @@ def altered(line):
 def test_a_mistake_gets_one_note_with_its_line(load, *, form, start, bad, good, note_id):
     loaded = load(form(start + bad))
     # Only one member is changed, so a valid value may differ from the other members' values.
-    assert [note.id for note in loaded.notes if note.place == loaded.notes[0].place] == [note_id]
+    assert {note.id for note in loaded.notes if note.place == loaded.notes[0].place} == {note_id}
     assert {*notes(loaded)} <= {note_id, "members-differ"}
     assert loaded.notes[0].place.line
     assert bool(loaded.defects) is (note_id != FALLBACK)

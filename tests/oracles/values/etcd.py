@@ -13,7 +13,7 @@ ISOLATED = ("unshare", "-rn", "sh", "-c", 'ip link set lo up && exec timeout 60 
 
 _STARTED = "became follower|cannot fetch cluster info"
 """What etcd logs once it has founded a cluster, or has tried to join one."""
-_TOO_NEW = {"listen-client-http-urls", "tls-max-version"}
+_TOO_NEW = {"listen-client-http-urls", "tls-min-version", "tls-max-version"}
 """The options that etcd 3.4.16 does not have."""
 
 
