@@ -393,6 +393,26 @@ SAMPLES = [
     Sample("multipath -ll", STORAGE, MULTIPATH, {"active ready": "failed faulty"}),
     Sample("cat /proc/mdstat", STORAGE, MDSTAT, {"[UU]": "[U_]"}),
     Sample(
+        "pcs stonith sbd status", FENCING, f"{SBD_STATUS}0 a clear\n", {"clear": "reset b"}, True
+    ),
+    Sample(
+        "drbdsetup status -s",
+        STORAGE,
+        f"{DRBD_8}size:1024 read:8 out-of-sync:0\n",
+        {"sync:0": "sync:4"},
+    ),
+    Sample("cat /proc/drbd", STORAGE, "version: 9.2.8 (api:2)\nTransports (api:20): tcp\n", {}),
+    Sample(
+        "drbd-overview",
+        STORAGE,
+        "0:data/0 Connected Primary/Secondary UpToDate/UpToDate\n",
+        {"UpToDate": "DUnknown"},
+        True,
+    ),
+    Sample(
+        "zpool status -t", STORAGE, ZPOOL.replace(" 0\n", " 0 (9% trimmed)\n"), {"with 0": "with 3"}
+    ),
+    Sample(
         "cat /proc/mdstat",
         STORAGE,
         CONTAINER,

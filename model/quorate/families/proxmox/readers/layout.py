@@ -28,6 +28,7 @@ _PASTED = (
 _STATE = (
     rb"(?m)[#$] ++(?:sudo )?pvecm status\b|^(?:Name +Type +Status|JobID +Enabled|proxmox-ve:) "
     rb"|^pve-manager/"
+    rb"|[#$] ++(?:sudo )?ceph (?:osd|mon) (?:tree|df tree|dump|pool ls|crush rule dump)"
 )
 
 
