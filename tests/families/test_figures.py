@@ -128,6 +128,7 @@ def test_a_replica_may_be_as_old_as_its_schedule_allows(tmp_path, schedule, date
         (ENDPOINTS, {"20480": "2143289344"}, ["unhealthy-status"]),
         (ENDPOINTS, {"20480": "1500000000"}, []),
         (UNIT, {"active (running)": "inactive (dead)"}, ["unhealthy-status"]),
+        (UNIT, {"Main PID": "Error"}, ["unhealthy-status"]),
         (UNIT, {"running": "exited"}, ["unhealthy-status"]),
         (UNIT, {"active (running)": "activating (auto-restart)"}, ["unhealthy-status"]),
         (MASTER_ADDRESS, {"2.1": "2.2"}, ["not-ready"]),

@@ -11,6 +11,12 @@ from quorate.families.kit.health.symptoms import service_states
 _DAEMON = re.compile("etcd|patroni|redis|valkey|sentinel|consul|zookeeper|kubelet|docker|^$")
 """Any other unit may be inactive, as that of PostgreSQL is if Patroni starts the server."""
 _LOGGED = re.compile(r"\S.{0,40}? \d\d:\d\d:\d\d \S++ (?!systemd\[1\]: Start)\S+\[\d++\]:")
+_KNOWN_LINE = re.compile(
+    r"(?:Loaded|Drop-In|Active|Invocation|TriggeredBy|Docs|Process|Main PID|Status|IP|IO|Tasks"
+    r"|Memory|CPU|CGroup|Hint|Notice): |(?:[^\s#] )?\S+\.(?:service|target)\b|Unit \S++ could not"
+    r"|[├└│|`]|https?://\S++$|man:|lines \d|Warning: (?:[Jj]ournal|some journal)"
+    r"|# (?:sudo )?systemctl status [^;&]++$|\S.{0,40}? \d\d:\d\d:\d\d \S++ \S+\[\d++\]:"
+)
 
 
 def check_units(reading: Reading) -> None:
@@ -31,6 +37,8 @@ def check_units(reading: Reading) -> None:
                 reading.unhealthy(
                     place, f"systemctl does not show {name} as running; check its log"
                 )
+        if strange := [offset for offset, line in lines.items() if not _KNOWN_LINE.match(line)]:
+            reading.unknown_status(Place(text.source, strange[0] + 1), "systemctl status")
         if any(map(_LOGGED.match, lines.values())):
             reading.condition(SURVIVAL, "the log in systemctl status shows no lasting fault")
         if any(map(_DAEMON.search, re.findall(r"/([\w@-]++)\.service; disabled", text.text))):

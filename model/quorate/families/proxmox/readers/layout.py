@@ -27,7 +27,7 @@ _PASTED = (
 )
 _STATE = (
     rb"(?m)[#$] ++(?:sudo )?pvecm status\b|^(?:Name +Type +Status|JobID +Enabled|proxmox-ve:) "
-    rb"|^pve-manager/"
+    rb"|^pve-manager/|\A.{0,200}[#$] date\b.*+\n.*+\s*+\Z"
     rb"|[#$] ++(?:sudo )?ceph (?:osd|mon) (?:tree|df tree|dump|pool ls|crush rule dump)"
 )
 

@@ -86,7 +86,7 @@ _COMMANDS = re.compile(
 )
 _OF_REPORT = re.compile(r"(?m)^[ \t]*+(?:==== .*====|# output '.*file\(s\)|Process .*OK)[ \t]*$")
 _STATUS_LINE = re.compile(r"(?m)^(?:quorum (?:OK|No)|(?:master|lrm|service) \S+ \(|fencing \w).*")
-_DATE = re.compile(r"date(?: -R| -I\w*| --(?:iso|rfc)\S*| ['\"]?\+.*)?")
+_DATE = re.compile(r"date(?: -u| --utc)?(?: -R| -I\w*| --(?:iso|rfc)\S*| ['\"]?\+.*)?")
 _CLOCK_LINE = re.compile(r"(?m)^(?:(?:Date:|master|lrm) .*|[0-9]++-[0-9]++(?:[ \t]++\S++){3})")
 """In pvecm status, in ha-manager status, and in pvesr status up to the column LastSync."""
 _NO_FILE = re.compile(
@@ -188,7 +188,8 @@ class Shown:
         path = re.fullmatch(rf"{SHOWS_FILE}(\S+)", command)
         clocks = [text] if _DATE.fullmatch(command) else _CLOCK_LINE.findall(text)
         if latest := max(times_in("\n".join(clocks)), default=None):
-            self.times.append((source, output.host, latest))
+            is_local = not command.startswith(("date -u", "date --utc"))
+            self.times.append((source, output.host if is_local else "UTC", latest))
         if name := _FILE_OF.get(command) or (path and _PATHS.get(path[1])):
             self._add_whole(name, file, output.host)
         elif command in {"qm list", "pct list"}:
