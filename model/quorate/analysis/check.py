@@ -6,7 +6,7 @@ from os import PathLike
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from quorate.analysis.inputs import Inputs, read_inputs
+from quorate.analysis.inputs import Inputs, StatusOnlyError, read_inputs, snapshot_of
 from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
@@ -23,8 +23,9 @@ from quorate.checker.shared_causes import shared_causes
 from quorate.checker.spec_classes import load_class
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.guards import unneeded_guards
+from quorate.checker.status_only import STATUS_ONLY, status_only
 from quorate.checker.takeovers import Takeover
-from quorate.errors import InputError
+from quorate.errors import STANDARD_INPUT, InputError
 from quorate.report.files.diagram import DiagramFile, diagram_file
 from quorate.report.files.labels import Called, always, labels
 from quorate.report.files.output import ArtifactWriter
@@ -137,13 +138,33 @@ def read_for_check(
 ) -> Inputs:
     """Read the inputs. If an error has a diagram, such as a cycle, draw it in `output`."""
     try:
-        return read_inputs(paths, supplement, settings, output, run_specs=run_specs)
+        inputs = read_inputs(paths, supplement, settings, output, run_specs=run_specs)
+    except StatusOnlyError as error:
+        return Inputs([status_only(error.snapshot, error.place.source)])
     except InputError as error:
         with renderer(wanted=output is not None) as render:
             writer = ArtifactWriter(output, render)
             writer.ready()
             writer.draw_error(error)
         raise
+    if inputs.has_repository:
+        return inputs
+    if len(inputs.loaded) == 1:
+        return replace(inputs, loaded=[replace(inputs.loaded[0], snapshot=snapshot_of(paths))])
+    return replace(inputs, loaded=[*map(_with_snapshot, inputs.loaded)])
+
+
+def _with_snapshot(loaded: Loaded[Any]) -> Loaded[Any]:
+    source = "-" if loaded.source == STANDARD_INPUT else loaded.source
+    return replace(loaded, snapshot=snapshot_of([source, *loaded.others]))
+
+
+def _without_guesses(loaded: Loaded[Any]) -> Loaded[Any]:
+    """Drop the model of a Pacemaker status that shows no votes, since every setting is a guess."""
+    is_guessed = loaded.family.name == "pacemaker" and not loaded.config.has_corosync_conf
+    if loaded.snapshot and is_guessed and not (loaded.supplement or loaded.listed_as):
+        return status_only(loaded.snapshot, loaded.source)
+    return loaded
 
 
 def check_each(
@@ -169,7 +190,11 @@ def check_each(
         writer = ArtifactWriter(optional_path(output), render)
         writer.ready()
         names = (claims,) if isinstance(claims, str) else tuple(claims)
-        selections = [Selection.of(loaded, names, plain=plain) for loaded in every]
+        every = every if names else [*map(_without_guesses, every)]
+        selections = [
+            Selection.of(loaded, () if loaded.family is STATUS_ONLY else names, plain=plain)
+            for loaded in every
+        ]
         for selection in selections:
             # A wrong name is reported before any work is done.
             selection.queries()

@@ -20,6 +20,7 @@ from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.installed import families
 from quorate.checker.settings_files import is_settings_file
+from quorate.checker.snapshot import Snapshot
 from quorate.checker.specs.files import Settings
 from quorate.errors import InputError, Place
 from quorate.report.coverage import Gap
@@ -27,6 +28,15 @@ from quorate.text import LISTED, abridged, enumerated, written
 
 if TYPE_CHECKING:
     from quorate.analysis.survey import Survey
+
+
+class StatusOnlyError(InputError):
+    """Raised for a status without its configuration, which only `check` can answer."""
+
+    def __init__(self, snapshot: Snapshot, place: Place) -> None:
+        remedy = f"add the configuration, which the script from {snapshot.command} collects"
+        super().__init__(f"this is only a status; {remedy}. {snapshot.text[:-1]}", place)
+        self.snapshot = snapshot
 
 
 @dataclass(frozen=True)
@@ -118,7 +128,25 @@ def read_inputs(
         return Inputs([load_with_settings(group)])
 
     groups = arguments_by_cluster(paths, supplement, settings)
-    return sum(_all_of(partial(read_group, *group) for group in groups), Inputs([]))
+    try:
+        return sum(_all_of(partial(read_group, *group) for group in groups), Inputs([]))
+    except InputError:
+        if not (supplement or settings) and (snapshot := snapshot_of(paths, is_refused=True)):
+            raise StatusOnlyError(snapshot, Place.of(Path(paths[0]))) from None
+        raise
+
+
+def snapshot_of(paths: Sequence[AnyPath], *, is_refused: bool = False) -> Snapshot | None:
+    """Return what the paths show about a cluster's state, if they have only readable statuses."""
+    files = [*map(Path, paths)]
+    if any(file.suffix in {".py", ".vmt", ".toml", ".conf"} for file in files):
+        return None
+    # Checking a spec must not import the cluster families.
+    from quorate.analysis.lone_status import snapshot_in  # noqa: PLC0415
+
+    with suppress(InputError):
+        return snapshot_in(files, is_refused=is_refused)
+    return None
 
 
 def surveyed(survey: "Survey") -> Inputs:

@@ -16,6 +16,7 @@ from quorate.checker.note_types import Doubt, NoteType, doubts_of
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.property_types import PropertyTypes
 from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
+from quorate.checker.snapshot import Snapshot
 from quorate.checker.takeovers import Objectives, Takeover
 from quorate.errors import InputError, Place, input_arguments
 from quorate.system import Trace
@@ -47,6 +48,8 @@ class Loaded(Generic[C]):
     """The name in quorate.toml, if that file lists the cluster."""
     is_baseline: bool = field(default=False, kw_only=True)
     """Whether quorate.toml lets the check fail, so that only a change for the worse counts."""
+    snapshot: Snapshot | None = field(default=None, kw_only=True, compare=False, repr=False)
+    """What the input shows about the cluster's state, if it consists only of statuses."""
 
     @property
     def arguments(self) -> str:

@@ -19,6 +19,7 @@ from quorate.checker.qualifiers import Qualifier
 from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code
 from quorate.checker.single_faults import fault_in, restricted
+from quorate.checker.status_only import STATUS_ONLY
 from quorate.errors import NOT_AS_EXPECTED, STANDARD_INPUT, UNDECIDED, Place
 from quorate.report.boundary import OUT_OF_SCOPE, unread_files
 from quorate.report.excerpts import Vocabulary
@@ -63,6 +64,8 @@ def check_exit_code(
     loaded: Loaded[Any], results: Iterable[Result], estimate: Estimate | None = None
 ) -> int:
     """Return the exit code of `check`, where an unknown result counts only if it is required."""
+    if loaded.family is STATUS_ONLY:
+        return UNDECIDED
     if loaded.defects or (estimate and estimate.marked(Mark.FAIL)):
         return NOT_AS_EXPECTED
     code = exit_code(result for result in results if result.outcome is not Outcome.OPEN)
@@ -91,7 +94,12 @@ class ReportBuilder:
             conditions=self._conditions(),
             notes=worst_first(self.loaded.notes),
             results=[result for result in self.results if not result.is_implied],
+            snapshot=self.loaded.snapshot,
         )
+        if family is STATUS_ONLY:
+            text = "A status does not show the settings that decide what happens after a fault."
+            finding = Finding(Mark.UNKNOWN, text, self._file)
+            return replace(report, findings=[finding], tally="nothing is proved or refuted")
         if specs.are_of_specs(self.results):
             return self._with_vocabulary(specs.completed(report))
         report = replace(

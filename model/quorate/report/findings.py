@@ -26,6 +26,7 @@ from quorate.checker.results import (
     place_json,
 )
 from quorate.checker.single_faults import fault_in
+from quorate.checker.snapshot import OPENINGS, Snapshot
 from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, InputError, Place
 from quorate.report.excerpts import WITHHELD, Vocabulary, excerpt
 from quorate.text import abridged, enumerated, escaped, number_of
@@ -237,6 +238,19 @@ class Report:
     """Lines with the timers behind the `estimate`, for verbose output."""
     has_no_cluster: bool = False
     """Whether this is a comparison after which no cluster is left to check."""
+    snapshot: Snapshot | None = None
+
+    @property
+    def is_status_only(self) -> bool:
+        return bool(self.snapshot) and not self.results
+
+    @property
+    def opening(self) -> list[str]:
+        """What a status alone decides, and the command that supplies the rest."""
+        if not self.snapshot:
+            return []
+        purpose = "To collect the configuration, run the script from"
+        return [self.snapshot.text, Hint.of(purpose, self.snapshot.command)]
 
     @classmethod
     def of_error(cls, error: InputError, cluster: Place | None = None) -> "Report":
@@ -341,6 +355,7 @@ class Report:
             "versions": [*self.versions],
             "scope": [*self.scope],
             "caveat": self.caveat,
+            **({"status": self.snapshot.to_json()} if self.snapshot else {}),
             **({"estimate": self.estimate} if self.estimate else {}),
             **({"objectives": [o.to_json() for o in self.objectives]} if self.objectives else {}),
         }
@@ -370,9 +385,11 @@ def report_schema() -> dict[str, Any]:
     }
     lists = dict.fromkeys(("proved", "conditions", "skipped", "versions", "scope"), TEXTS)
     objective = object_schema({"id": TEXT, "mark": MARK, "text": TEXT, "place": PLACE})
+    status = {"state": {"enum": [*OPENINGS]}, "text": TEXT, "missing": TEXTS, "command": TEXT}
     return object_schema(
         {"mark": MARK, "tally": TEXT, "findings": findings, **lists, "caveat": TEXT},
         estimate=TEXT,
+        status=object_schema({**status, "spare_votes": {"type": ["integer", "null"]}}),
         objectives={"type": "array", "items": objective},
     )
 

@@ -19,7 +19,7 @@ Form: TypeAlias = Literal[
 CIB_FORMS: tuple[Form, ...] = ("xml", "crm", "pcs")
 """The one that tells most is first."""
 
-_NOT_RUNNING = (
+NOT_RUNNING = (
     r"(?i:(?:(?:error|crm_mon|status): )*+(?:cluster is not (?:currently running|available)"
     r"|error running crm_mon|(?:connection to (?:the )?cluster|crm_mon \(rc=\d++\))(?: failed|:)"
     r"|could not (?:connect to (?:the CIB|pacemakerd)|establish cib_ro connection)"
@@ -32,7 +32,7 @@ _SIGNS: dict[Form, str] = {
     r"params | op | meta |[ \t]*+$)|property (?:\$id=|cib-bootstrap-options:)",
     "xml": r"(?:<\?xml[^>]*+>\s*+)?<(?:!DOCTYPE )?cib[\s>]|<configuration>\s*+<crm_config",
     "sbd": r"(?:export )?SBD_[A-Z_]++=|==Dumping header on disk",
-    "status": rf"(?:\* )?(?:Current DC: |Cluster Summary:|Online: \[ )|{_NOT_RUNNING}",
+    "status": rf"(?:\* )?(?:Current DC: |Cluster Summary:|Online: \[ )|{NOT_RUNNING}",
 }
 _COMMANDS = re.compile(
     r"(?m)^[^\n]{0,80}?\b(?:pcs (?:-f \S++ )?(?:cluster setup|(?:resource|stonith) create|"

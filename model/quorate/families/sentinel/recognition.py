@@ -26,7 +26,8 @@ class SentinelFiles(DatabaseFiles):
         "ckquorum": r"(?:\(error\) )?(?:OK|NOQUORUM) \d+ usable",
         "redis info": r"redis_version:\d|role:(?:master|slave)\s|sentinel_masters:\d"
         r"|rdb_last_bgsave_status:|# (?:Clients|Memory|Stats|CPU)\s++\w++:\d",
-        "redis role": r'\A\s*+(?:PONG\s*+\Z|(?:1\) )?"?(?:sentinel"? *+\r?\n\s*+\S'
+        "redis role": r"\A\s*+(?:.{0,400}(?:-cli|>).{0,400} (?i:role)\s++)?"
+        r'(?:PONG\s*+\Z|(?:1\) )?"?(?:sentinel"? *+\r?\n\s*+\S'
         r'|master"? *+\r?\n\s*+(?:2\) \(integer\) )?\d'
         r'|slave"? *+\r?\n.*+\s++(?:3\) \(integer\) )?-?\d))',
         "no connection": r"Could not connect to \w+ at \S+ Connection refused",

@@ -39,7 +39,7 @@ def _blocks(reports: Sequence[Report], *, folds: bool) -> Iterator[str]:
         if len(reports) > 1 and not report.is_coverage:
             yield f"### {_code(report.title)} {_plain(report.verdict)}"
         if not report.is_coverage:
-            yield _plain(report.description)
+            yield from map(_plain, (*report.opening, report.description))
         for finding in report.by_cause.marked(Mark.FAIL, Mark.UNKNOWN):
             yield from _finding(finding, folds=folds)
         if folds:

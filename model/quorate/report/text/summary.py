@@ -47,7 +47,7 @@ def lines(
     """Yield everything but the verdict. With `quiet`, yield only failures and unknowns."""
     if quiet and not report.exit_code:
         return
-    yield flowing(report.description)
+    yield from map(flowing, (*report.opening, report.description))
     if report.marked(Mark.FAIL):
         yield ""
     for mark in (Mark.FAIL, Mark.UNKNOWN) if quiet else Mark:
@@ -208,7 +208,7 @@ def verdict_line(reports: Sequence[Report], *, quiet: bool = False, detailed: bo
     """
     if all(specs.are_of_specs(report.results) or report.is_coverage for report in reports):
         remark = ""
-    elif quiet:
+    elif quiet or all(report.is_status_only for report in reports):
         remark = conditions_sentence(text for report in reports for text in report.conditions)
     else:
         notes = sum(len(report.other_notes) for report in reports)
@@ -222,14 +222,14 @@ def overview(report: Report) -> str:
     rows = [(f.mark.value, f"{f.text} ({f.place}){f.tag}") for f in report.findings]
     texts = (labelled(label, text) if label else text for label, text in (*rows, *report.remarks()))
     last = () if report.is_coverage else [f"{verdict([report])}."]
-    return "\n".join(map(escaped, (report.description, *texts, *last)))
+    return "\n".join(map(escaped, (*report.opening, report.description, *texts, *last)))
 
 
 def details(report: Report, finding: Finding) -> str:
     """Return a finding as plain text that stands alone, for other programs."""
     texts = [finding.text + finding.tag, f"--> {finding.place}", *finding.steps, *finding.why]
     texts += filter(None, (finding.also, *finding.fixes, report.caveat))
-    return "\n".join(map(escaped, texts))
+    return "\n".join(map(escaped, (*report.opening, *texts)))
 
 
 def case_text(report: Report, result: Result) -> str:

@@ -25,7 +25,7 @@ _LABEL = re.compile(
     r"\S* \S+|(?:Name|Config Version|Transport|Secure auth|Date|Quorum provider|Nodes|Node ID"
     r"|Ring ID|Quorate|Expected votes|Highest expected|Total votes|Quorum|Flags):.*|```\w*|"
 )
-_FLAGS = {"2Node", "Quorate", "WaitForAll", "LastManStanding", "Qdevice"}
+FLAGS = {"2Node", "Quorate", "WaitForAll", "LastManStanding", "Qdevice"}
 _GIVE_CONF = "add corosync.conf to the input"
 
 
@@ -46,6 +46,8 @@ class Status:
     is_quorate: bool
     without_device: tuple[str, ...]
     """The members whose rows do not show that the QDevice is alive and votes for them."""
+    quorum: int = 0
+    """The votes that a quorate partition needs, or 0 if the status does not show them."""
 
 
 def strange_line(text: str) -> int | None:
@@ -127,6 +129,7 @@ def read_status(text: str, source: str) -> Status:
         and fields.get("Quorate", "Yes") == "Yes"
         and fields.get("Quorum", "0").isdecimal(),
         tuple(node.name for node in members if not device_flags[node.id].startswith("A,V,")),
+        count("Quorum") if re.fullmatch(r"[0-9]{1,10}", fields.get("Quorum", "")) else 0,
     )
 
 
@@ -176,7 +179,7 @@ def cluster_of(status: Status, name: str, names: Mapping[int, str]) -> tuple[Clu
                 id="status-only",
             )
         )
-    return cluster, [*notes, *_state(status)]
+    return cluster, [*notes, *state_notes(status)]
 
 
 def _hidden(status: Status) -> Iterator[tuple[str, str]]:
@@ -193,11 +196,11 @@ def _hidden(status: Status) -> Iterator[tuple[str, str]]:
         yield "Flags", "with last_man_standing, this output does not show how many nodes there are"
     if "AutoTieBreaker" in status.flags:
         yield "Flags", "this output does not show which node breaks a tie"
-    for flag in sorted(status.flags - _FLAGS - {"AutoTieBreaker"})[:3]:
+    for flag in sorted(status.flags - FLAGS - {"AutoTieBreaker"})[:3]:
         yield "Flags", f"quorate does not model the flag {written(flag)}"
 
 
-def _state(status: Status) -> Iterator[Note]:
+def state_notes(status: Status) -> Iterator[Note]:
     if not status.is_quorate:
         yield Note(
             NoteKind.NOW, status.places["Flags"], "this node is not quorate", id="not-quorate"
@@ -238,7 +241,7 @@ def differences(status: Status, cluster: Cluster) -> Iterator[Note]:
     """Where the running cluster is not as its corosync.conf says."""
     configured = {node.id: node for node in cluster.nodes}
     places, about_file = status.places, "the results are based on corosync.conf"
-    yield from _state(status)
+    yield from state_notes(status)
     ids = {node.id for node in status.members}
     if absent := [written(node.name) for node in cluster.nodes if node.id not in ids]:
         yield Note(

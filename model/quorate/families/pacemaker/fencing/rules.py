@@ -369,6 +369,8 @@ class Fencing:
         for other, tried in self.tried.items():
             if other != target and device.name in tried and plugs & self.plugs(device, other):
                 if device.hosts is None and not device.plugs:
+                    if not self.config.is_whole:
+                        return f"the input does not show which nodes {name} fences"
                     return f"{name} has no pcmk_host_list, so it may power off the wrong machine"
                 both = f"{written(target)} and {written(other)}"
                 return f"{name} fences the same machine for {both}"

@@ -400,7 +400,7 @@ def _from_pieces(parts: Parts, status: Status | None, source: str) -> tuple[Elem
     resources = root.section("configuration").section("resources")
     if status and "Resources" not in texts:
         known = {element.id for element in resources.walk()}
-        resources.children += (e for name, e in status.agents.items() if name not in known)
+        resources.children += (status.resource(name) for name in status.agents if name not in known)
     if not resources.children:
         if parts.changes:
             raise InputError(_ONLY_COMMANDS, next(iter(parts.changes)))

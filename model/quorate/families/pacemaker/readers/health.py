@@ -24,7 +24,7 @@ _AGENTS: dict[Component, tuple[str, ...]] = {
     "drbd": ("drbd", "drbd.sh", "drbddisk"),
     "hana": HANA_AGENTS,
 }
-_REPLICATION = {
+REPLICATION = {
     r"hana_\w+_(?:sync_state|site_srHook_.+|site_srPoll_.+|glob_srHook)": "PRIM|SOK",
     r".+-data-status": r"LATEST|STREAMING\|\w+",
 }
@@ -89,7 +89,7 @@ def replication_health(cib: Cib, config: Config, nodes: Sequence[CibNode]) -> It
     options = cib.settings(cib.configuration.all("crm_config"), "cluster_property_set")
     replicated = tuple(resource.name for resource in config.resources if resource.is_promotable)
     for settings in (options, *(node.permanent | node.transient for node in nodes)):
-        for (name, setting), (pattern, healthy) in product(settings.items(), _REPLICATION.items()):
+        for (name, setting), (pattern, healthy) in product(settings.items(), REPLICATION.items()):
             is_state = replicated and re.fullmatch(pattern, name) and not is_masked(setting.value)
             if is_state and not re.fullmatch(healthy, setting.value):
                 place = cib.place(setting.element)

@@ -72,6 +72,7 @@ _WARNING = (
     r"|Following (?:stonith|resources) |Run 'pcs constraint "
     r"|corosync and pacemaker node names do not match).*"
 )
+_STOPPED = r"Stopped(?: \([\w ,]++\))?: \[.*\]"
 _IN_SUMMARY = (
     r"Cluster name:.*|Cluster Status:|Last (?:updated|change):.*|Current DC: .*|=++",
     r"Stack: [\w ]++(?:\((?:Pacemaker is running|with plugin)\))?",
@@ -81,7 +82,7 @@ _IN_SUMMARY = (
     r"| \(\d++ DISABLED(?:, 0 BLOCKED.*)?\))?\.?",
     r"Resource management is DISABLED \*++|The cluster will (?:not attempt|keep all) .*",
     r"Resource Group: .*|Resources:|(?i:no (?:active |inactive )?resources)",
-    r"Stopped(?: \([\w ,]++\))?: \[.*\]",
+    _STOPPED,
     # Remote nodes and bundles are not modelled, which the configuration already shows.
     r"(?:Remote|Guest|Container)(?:Online|OFFLINE): .*",
     r"Replica\[\d++\]|\S++ \([\d.]++\)\s++\(ocf:.*",
@@ -129,6 +130,10 @@ class Status:
     dc_line: int | None = None
     problems: dict[str, Place] = field(default_factory=dict)
     """What a healthy status would show instead of each of these lines."""
+    roles: list[tuple[str, str]] = field(default_factory=list)
+    """Each line about a resource, as its name and words such as "Started oak"."""
+    clones: set[str] = field(default_factory=set)
+    """The primitives and groups that are cloned."""
     _histories: dict[tuple[str, str], Element] = field(default_factory=dict)
 
     def state(self, node: str, line: int) -> Element:
@@ -136,6 +141,13 @@ class Status:
             attributes = {"uname": node, "in_ccm": "true", "crmd": "online"}
             self.states[node] = Element("node_state", attributes, line, source=self.source)
         return self.states[node]
+
+    def resource(self, name: str) -> Element:
+        """Return a stand-in for the configuration of a primitive that the status lists."""
+        primitive = self.agents[name]
+        if name in self.clones:
+            return Element("clone", {"id": f"{name}-clone"}, primitive.line, children=[primitive])
+        return primitive
 
     def set_attribute(self, node: str, name: str, value: str, line: int) -> None:
         attributes = self.state(node, line).section("transient_attributes")
@@ -243,9 +255,10 @@ def _read_summary(status: Status, lines: list[tuple[int, str]]) -> None:
             _read_primitive(status, match, node, number)
         elif match := _CLONE.fullmatch(line):
             child = match[1]
+            status.clones.add(child)
         elif match := re.fullmatch(r"Current DC: .*\(version (\S+?)\).*|Version: (\d\S*)", line):
             status.version = match[1] or match[2]
-        elif child and _ACTIVE.fullmatch(line):
+        elif child and (_ACTIVE.fullmatch(line) or re.fullmatch(_STOPPED, line)):
             _read_role(status, child, line, "", number)
         elif re.match(r"\w+Node ", line):
             node = ""
@@ -296,6 +309,8 @@ def _read_primitive(status: Status, match: re.Match[str], node: str, line: int) 
         return
     provider, _, type_ = agent.rpartition(":") if kind == "ocf" else ("", "", agent)
     attributes = {"id": name, "class": kind, "provider": provider, "type": type_}
+    if name in status.agents and status.clones:
+        status.clones.add(name)  # The members of a cloned group are listed for each instance.
     status.agents.setdefault(name, Element("primitive", attributes, line, source=status.source))
     if mark := _MARK.search(words):
         status.marks[name] = mark[1]
@@ -304,6 +319,7 @@ def _read_primitive(status: Status, match: re.Match[str], node: str, line: int) 
 
 def _read_role(status: Status, name: str, words: str, node: str, line: int) -> None:
     """Record where a resource is active. In a list grouped by node, `words` names no node."""
+    status.roles.append((name, words.strip()))
     if match := _ACTIVE.fullmatch(words):
         if words.startswith("FAILED"):
             status.problems[f"that {written(name)} has recovered"] = Place(status.source, line)

@@ -47,14 +47,14 @@ _CKQUORUM = re.compile(
     r"authorization can be reached)?|NOQUORUM (\d{1,9}) usable.*)"
 )
 _WHOLE_INFO = re.compile(r"(?i) info(?: (?:all|default|everything))?\s*$")
-_ONLINE = re.compile(r"(?=.*\bstate=online\b)(?!.*\blag=\d\d).*")
+ONLINE = re.compile(r"(?=.*\bstate=online\b)(?!.*\blag=\d\d).*")
 """A replica acknowledges once a second, and its master calls it lagging after 10 s (R1)."""
 _SETTING_OF_FIELD = {"aof_enabled": "appendonly", "slave_read_only": "replica-read-only"}
 
 
 @dataclass
 class Status:
-    """The reports about the master named `group`, apart from the lists of SENTINEL commands."""
+    """The reports about the master `group`, or any if it is empty, except SENTINEL's lists."""
 
     reading: Reading
     group: str
@@ -67,7 +67,7 @@ class Status:
     def take(self, kind: str) -> Iterator[Text]:
         """The outputs of this kind, except those that ask about another master."""
         for text in self.reading.take(kind):
-            if not (asked := _ASKS_ABOUT.search(text.command)) or asked[1] == self.group:
+            if not (asked := _ASKS_ABOUT.search(text.command)) or self.group in {"", asked[1]}:
                 yield text
 
     def applied_to(self, setups: Sequence[Setup]) -> list[Setup]:
@@ -143,7 +143,8 @@ class Status:
             fields = ["role:slave", f"master_host:{words[0]}", f"master_port:{words[1]}"]
             fields.append(f"master_link_status:{link}")
         else:
-            is_complete = role == "PONG" or (role == "sentinel" and self.group in words)
+            is_monitored = not self.group or self.group in words
+            is_complete = role == "PONG" or (role == "sentinel" and is_monitored)
         if not is_complete:
             self.reading.unknown_status(place_of(text), "ROLE", id="not-ready")
         return replace(text, text="\n" * (text.command_line or 0) + "\n".join(fields))
@@ -197,7 +198,7 @@ class Status:
         return replace(setup, directives=[*setup.directives, running])
 
     def not_ready(self, place: Place, text: str) -> None:
-        self.reading.note(NoteKind.WARNING, place, text, id="not-ready")
+        self.reading.unhealthy(place, text, id="not-ready")
 
     def check_entry(self, directive: Directive, entry: Mapping[str, str]) -> None:
         """Require that an entry of a SENTINEL list is healthy, unless it is modelled as down."""
@@ -243,7 +244,7 @@ class Status:
             info = {name: value for _, name, value in fields}
             texts = {name: value.text for name, value in info.items()}
             links = [value for name, value in info.items() if re.fullmatch(r"slave\d+", name)]
-            offline = [link for link in links if not _ONLINE.fullmatch(link.text)]
+            offline = [link for link in links if not ONLINE.fullmatch(link.text)]
             online = len(links) - len(offline)
             if texts.get("role") == "master" and (offline or online < replicas):
                 text = f"the master has {online} of {max(replicas, len(links))} replicas online"

@@ -1,0 +1,145 @@
+"""Recognises an input that has only saved statuses, and asks their family what they show.
+
+Only a command's own arguments come here, so a search never takes such a file for a cluster.
+"""
+
+import os
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from importlib import import_module
+from itertools import islice
+from pathlib import Path
+
+from quorate.checker.files import exported_text, is_standard_input, read_bytes, shown
+from quorate.checker.snapshot import Snapshot, combined
+from quorate.errors import Place
+from quorate.families import BUILT_IN
+from quorate.families.corosync.recognition import is_conf, is_status
+from quorate.families.deployment.recognition import STATUS_PAGES, all_below
+from quorate.families.deployment.relevance import TRIVIAL_COMMAND, is_document
+from quorate.families.etcd.recognition import EtcdFiles
+from quorate.families.kit.health.recognition import form_of_command, may_be_output
+from quorate.families.kit.health.symptoms import HealthOutput
+from quorate.families.kit.terminal import Output, outputs_in, without_ssh
+from quorate.families.pacemaker.recognition import form_of_text
+from quorate.families.patroni.recognition import PatroniFiles
+from quorate.families.sentinel.recognition import SentinelFiles
+
+_MOST_FILES, _MOST_OUTPUTS = 50, 200
+_PROGRAMS = r"(?:pcs|crm|crm_mon|pvecm|ha-manager|ceph|corosync-\w+tool)"
+_COMMANDS = re.compile(rf"(?:{_PROGRAMS}|cat|systemctl|\w+ctl|\w+-cli)(?: |$)")
+_BARE_COMMAND = re.compile(rf"(?m)^(?=(?:sudo )?{_PROGRAMS}(?: status| nodes| -|\r?$))")
+_GUEST_SETTINGS = re.compile(r"(?m)^\s*+(?:(?:vm|ct): ?\d++\s*?$|==== )")
+_PRODUCTS = {
+    "corosync": ("corosync", "corosync"),
+    "qdevice": ("corosync", "corosync"),
+    "manager": ("Pacemaker", "pacemaker"),
+    "ceph": ("Ceph", "proxmox"),
+}
+"""The product and the family of each component whose health commands show members."""
+
+
+def snapshot_in(paths: Sequence[Path], *, is_refused: bool) -> Snapshot | None:
+    """Return what the files or folders show, unless they have anything besides statuses.
+
+    `is_refused` tells whether the families failed to read them. Raises `InputError`.
+    """
+    files = [*islice((file for path in paths for file in _files_in(path)), _MOST_FILES + 1)]
+    if not files or files[_MOST_FILES:] or not all(map(_may_be_status, files)):
+        return None
+    texts = {shown(file): exported_text(read_bytes(file), shown(file)) for file in files}
+    if any(map(_has_configuration, texts.values())):
+        return None
+    outputs = {source: _outputs(text) for source, text in texts.items()}
+    if any(own[_MOST_OUTPUTS:] for own in outputs.values()):
+        return None
+    for database in (EtcdFiles(), SentinelFiles(), PatroniFiles()):
+        # Patroni's recogniser knows the kinds of etcd too.
+        recogniser = PatroniFiles() if database.product == "etcd" else database
+        kinds = [{recogniser.kind_of(one.text) for one in own} - {""} for own in outputs.values()]
+        every = {kind for own in kinds for kind in own} - {"etcd version", "patroni version"}
+        if every and all(kinds) and every <= {*database.statuses} - {"postgresql state"}:
+            return _ask(database.product, files) if all(map(database.reads, files)) else None
+    if snapshot := _linux_snapshot(outputs):
+        return snapshot
+    if not is_refused or files[1:]:
+        return None
+    from quorate.families.windows.readers.exports.snapshot import snapshot_of  # noqa: PLC0415
+
+    [(source, text)] = texts.items()
+    return snapshot_of(text, source)
+
+
+def _files_in(path: Path) -> Iterator[Path]:
+    if not os.path.isdir(path):
+        return iter([path])
+    return (file for file in all_below(path) if file.name in STATUS_PAGES or not is_document(file))
+
+
+def _may_be_status(path: Path) -> bool:
+    has_name = may_be_output(path) or path.suffix == ".csv" or path.name in STATUS_PAGES
+    is_key = "priv" in Path(os.path.realpath(path)).parts[-3:]
+    return is_standard_input(path) or (has_name and os.path.isfile(path) and not is_key)
+
+
+def _has_configuration(text: str) -> bool:
+    if text.startswith("#!") or form_of_text(text) not in {None, "status"}:
+        return True
+    return bool(is_conf(Path(), text.encode()) or _GUEST_SETTINGS.search(text))
+
+
+def _outputs(text: str) -> list[Output]:
+    outputs = outputs_in(_BARE_COMMAND.sub("$ ", text), _COMMANDS)
+    return [*map(without_ssh, islice(outputs, _MOST_OUTPUTS + 1))]
+
+
+def _ask(family: str, *arguments: object) -> Snapshot:
+    """Import a family's readers only once its status has been found."""
+    module = import_module(f"quorate.families.{family}.readers.snapshot")
+    snapshot: Snapshot = module.snapshot_of(*arguments)
+    return snapshot
+
+
+def _linux_snapshot(outputs: Mapping[str, Sequence[Output]]) -> Snapshot | None:
+    parts, unread = [], []
+    for source, own in outputs.items():
+        for output in own:
+            is_remark = not output.command and len(own) > 1
+            if part := _linux_part(output, source):
+                parts.append(part)
+                if re.search(r"\|(?! ?(?:less|more|cat|tee)\b)", output.command):
+                    part.doubts.append("a filter may have removed lines")
+            elif is_remark or output.command.startswith(("journalctl", "dmesg")):
+                unread.append(Place(source, output.line))
+            elif not TRIVIAL_COMMAND.match(output.command):
+                return None
+    members = [part for part in parts if part.family]
+    if not members:
+        return None
+    first = min(members, key=lambda part: (part.product == "Ceph", [*BUILT_IN].index(part.family)))
+    snapshot = combined(sorted(parts, key=lambda part: part is not first))
+    snapshot.add_unread(unread)
+    return snapshot
+
+
+def _linux_part(output: Output, source: str) -> Snapshot | None:
+    """Judge one output. The result has no family if the output shows no members."""
+    if form_of_text(output.text) == "status":
+        return _ask("pacemaker", output, source)
+    if re.search(r"(?m)^(?:quorum (?:OK|No quorum)|lrm \S++ \()", output.text):
+        return _ask("proxmox", output, source)
+    health = HealthOutput.of(output, source)
+    if is_status(output.text.encode()):
+        if re.search("(?i)quorum (?:information|provider)|votes:", output.text):
+            return _ask("corosync", output, source)
+        health = HealthOutput(form_of_command("pvecm nodes"), output, source)
+    if not health:
+        return None
+    from quorate.families.corosync.readers.snapshot import health_snapshot  # noqa: PLC0415
+
+    form = health.form
+    is_of_cluster = form and re.search("corosync|pcs|ceph", form.command)
+    component = form.component if form and is_of_cluster else ""
+    part = health_snapshot(health, *_PRODUCTS.get(component, ("", "")))
+    return replace(part, family="proxmox") if output.command.startswith("pve") else part

@@ -1,0 +1,65 @@
+"""Says what etcdctl's member list and endpoint reports show without a configuration."""
+
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+from quorate.checker.snapshot import Snapshot, clause
+from quorate.families.deployment.snapshot import StatusReading
+from quorate.families.etcd.readers.health import read_health
+from quorate.families.etcd.readers.outputs import Listed, member_list
+from quorate.families.etcd.readers.reports import Report, read_reports
+from quorate.families.etcd.recognition import EtcdFiles
+from quorate.text import number_of
+
+_ASKS_ALL = re.compile(r"(?!.*2> ?[^&]).* --cluster(?:=true)?(?: .*)?")
+"""etcdctl reports a dead member only on stderr."""
+
+
+def snapshot_of(paths: Sequence[Path]) -> Snapshot:
+    reading = StatusReading(EtcdFiles(), paths, "etcd")
+    add_etcd(reading)
+    return reading.judged()
+
+
+def add_etcd(reading: StatusReading) -> None:
+    snapshot = reading.snapshot
+    asks_all = any(_ASKS_ALL.fullmatch(text.command) for text in reading.unread if text.kind)
+    reports = read_reports(reading)
+    listed = {one.id: one for text in reading.take("member list") for one in member_list(text)}
+    members = [*listed.values()] or _endpoints(reports)
+    health = read_health(reading, reports, members)
+    voters = [member for member in members if not member.is_learner]
+    running = [member.name for member, report in health.items() if report.is_running]
+    failed = [member.name for member, report in health.items() if not report.is_running]
+    is_complete = len(health) == len(voters) > 0 and bool(listed or asks_all)
+    if reports and not any(report.is_running for report in reports):
+        failed = [report["ENDPOINT"] for report in reports]
+        if asks_all or len({*failed}) > 1:
+            snapshot.outages.append("no etcd endpoint serves this client")
+    snapshot.add_fault(failed, "failing etcdctl's check", are_missing=True)
+    unstarted = (member.id for member in voters if member.client_urls == "")
+    snapshot.add_fault(unstarted, "not started", are_missing=True)
+    if running:
+        snapshot.facts.append(clause(running, "running etcd"))
+    if listed and not reports:
+        snapshot.facts.append(f"the member list has {number_of(len(voters), 'voter')}")
+        snapshot.omissions.append("a member list does not show which members are running")
+    elif not is_complete:
+        snapshot.omissions.append("the output may cover only some of the etcd members")
+    elif listed or all(member.is_learner is not None for member in members):
+        snapshot.spare_votes = len(running) - (len(voters) // 2 + 1)
+    else:
+        snapshot.facts.append(f"quorum is {len(voters) // 2 + 1} if no member is a learner")
+
+
+def _endpoints(reports: Sequence[Report]) -> list[Listed]:
+    """Return the members that the reports show. One member may have several endpoints."""
+    ids = {report["ENDPOINT"]: report["ID"] for report in reports if report["ID"]}
+    members: dict[str, Listed] = {}
+    for report in sorted(reports, key=lambda report: not report["ID"]):
+        url = report["ENDPOINT"]
+        is_learner = report["IS LEARNER"] == "true" if report["ID"] else None
+        is_learner = "not supported for learner" in report.error or is_learner
+        members.setdefault(ids.get(url, url), Listed(report["ID"], url, (url,), is_learner))
+    return [*members.values()]
