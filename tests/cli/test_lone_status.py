@@ -83,6 +83,11 @@ def test_a_minority_does_not_bring_the_cluster_down():
     assert shown_by(VOTES.pasted.replace("Yes", "No") + VOTES.pasted).state == DEGRADED
 
 
+def test_a_truncated_status_shows_only_that_quorum_is_lost():
+    start = VOTES.text.partition("Membership")[0]
+    assert (shown_by(start), shown_by(start.replace("Yes", "No")).state) == (None, DOWN)
+
+
 def test_every_format_has_the_state():
     snapshot = shown_by(PCS.text.replace("[ a b ]", "[ a ]\nOFFLINE: [ b ]"))
     formats = ("junit", "sarif", "markdown")

@@ -27,7 +27,7 @@ from quorate.families.patroni.recognition import PatroniFiles
 from quorate.families.sentinel.recognition import SentinelFiles
 
 _MOST_FILES, _MOST_OUTPUTS = 50, 200
-_PROGRAMS = r"(?:pcs|crm|crm_mon|pvecm|ha-manager|ceph|corosync-\w+tool)"
+_PROGRAMS = r"(?:pcs|crm|crm_mon|pvecm|ha-manager|ceph|corosync-[\w-]+tool)"
 _COMMANDS = re.compile(rf"(?:{_PROGRAMS}|cat|systemctl|\w+ctl|\w+-cli)(?: |$)")
 _BARE_COMMAND = re.compile(rf"(?m)^(?=(?:sudo )?{_PROGRAMS}(?: status| nodes| -|\r?$))")
 _GUEST_SETTINGS = re.compile(r"(?m)^\s*+(?:(?:vm|ct): ?\d++\s*?$|==== )")
@@ -65,10 +65,8 @@ def snapshot_in(paths: Sequence[Path], *, is_refused: bool) -> Snapshot | None:
         return snapshot
     if not is_refused or files[1:]:
         return None
-    from quorate.families.windows.readers.exports.snapshot import snapshot_of  # noqa: PLC0415
-
     [(source, text)] = texts.items()
-    return snapshot_of(text, source)
+    return _ask("windows", text, source)
 
 
 def _files_in(path: Path) -> Iterator[Path]:
@@ -94,10 +92,10 @@ def _outputs(text: str) -> list[Output]:
     return [*map(without_ssh, islice(outputs, _MOST_OUTPUTS + 1))]
 
 
-def _ask(family: str, *arguments: object) -> Snapshot:
+def _ask(family: str, *arguments: object) -> Snapshot | None:
     """Import a family's readers only once its status has been found."""
     module = import_module(f"quorate.families.{family}.readers.snapshot")
-    snapshot: Snapshot = module.snapshot_of(*arguments)
+    snapshot: Snapshot | None = module.snapshot_of(*arguments)
     return snapshot
 
 

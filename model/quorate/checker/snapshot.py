@@ -81,8 +81,7 @@ class Snapshot:
         details = "; ".join(abridged([*clauses], 2 * LISTED))
         sentences = [f"{opening}: {details}" if details else opening]
         if self.margin is not None:
-            votes = number_of(self.margin, "more vote") if self.margin else "no more votes"
-            sentences.append(f"it can afford to lose {votes}")
+            sentences.append(margin_clause(self.margin))
         sentences += self.omissions[:1]
         return escaped(
             without_credentials(" ".join(f"{capital(sentence)}." for sentence in sentences))
@@ -105,6 +104,12 @@ class Snapshot:
 def clause(names: Sequence[str], state: str) -> str:
     listing = enumerated(abridged([*map(written, names)], LISTED))
     return f"{listing} {'is' if len(names) == 1 else 'are'} {state}"
+
+
+def margin_clause(spare_votes: int) -> str:
+    if not spare_votes:
+        return "it cannot afford to lose another vote"
+    return f"it can afford to lose {number_of(spare_votes, 'more vote')}"
 
 
 def line_of(place: Place) -> str:

@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 
 from quorate.checker.snapshot import Snapshot, clause, line_of
-from quorate.errors import Place
+from quorate.errors import InputError, Place
 from quorate.families.corosync.readers import status as quorum_status
 from quorate.families.kit.health.configured import Configured
 from quorate.families.kit.health.recognition import plain_text
@@ -45,7 +45,12 @@ _IMPAIRED = {
 
 def snapshot_of(output: Output, source: str) -> Snapshot:
     """Judge the output of corosync-quorumtool -s or pvecm status."""
-    status = quorum_status.read_status(output.in_place, source)
+    try:
+        status = quorum_status.read_status(output.in_place, source)
+    except InputError as error:
+        if re.findall(r"Quorate:\s++(\w++)", output.text) != ["No"]:
+            raise
+        return Snapshot("corosync", "corosync", [NO_QUORUM], omissions=[error.reason])
     snapshot = Snapshot("corosync", "proxmox" if status.name else "corosync")
     votes = sum(node.votes for node in status.members)
     votes += (status.device_votes or 0) if status.device_is_voting else 0

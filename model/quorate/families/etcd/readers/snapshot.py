@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from quorate.checker.snapshot import Snapshot, clause
+from quorate.checker.snapshot import Snapshot, clause, margin_clause
 from quorate.families.deployment.snapshot import StatusReading
 from quorate.families.etcd.readers.health import read_health
 from quorate.families.etcd.readers.outputs import Listed, member_list
@@ -35,22 +35,25 @@ def add_etcd(reading: StatusReading) -> None:
     is_complete = len(health) == len(voters) > 0 and bool(listed or asks_all)
     if reports and not any(report.is_running for report in reports):
         failed = [report["ENDPOINT"] for report in reports]
-        if asks_all or len({*failed}) > 1:
+        if any("no leader" in report.error for report in reports):
+            snapshot.outages.append("etcd reports that it has no leader")
+        elif asks_all or len({*failed}) > 1:
             snapshot.outages.append("no etcd endpoint serves this client")
     snapshot.add_fault(failed, "failing etcdctl's check", are_missing=True)
     unstarted = (member.id for member in voters if member.client_urls == "")
     snapshot.add_fault(unstarted, "not started", are_missing=True)
     if running:
-        snapshot.facts.append(clause(running, "running etcd"))
+        snapshot.facts.append(clause(sorted(running), "running etcd"))
+    spare_votes = len(running) - (len(voters) // 2 + 1)
     if listed and not reports:
         snapshot.facts.append(f"the member list has {number_of(len(voters), 'voter')}")
         snapshot.omissions.append("a member list does not show which members are running")
     elif not is_complete:
         snapshot.omissions.append("the output may cover only some of the etcd members")
     elif listed or all(member.is_learner is not None for member in members):
-        snapshot.spare_votes = len(running) - (len(voters) // 2 + 1)
-    else:
-        snapshot.facts.append(f"quorum is {len(voters) // 2 + 1} if no member is a learner")
+        snapshot.spare_votes = spare_votes
+    elif spare_votes >= 0 and not reading.unmodelled:
+        snapshot.facts.append(f"{margin_clause(spare_votes)} if no member is a learner")
 
 
 def _endpoints(reports: Sequence[Report]) -> list[Listed]:
