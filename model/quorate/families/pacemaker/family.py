@@ -155,7 +155,9 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
     def describe(self, config: Config) -> str:
         services = [r for r in config.resources if not r.members[0].is_fence_device]
         parts = f"{number_of(len(services), 'resource')}, {_fencing(config)}"
-        return f"{escaped(config.name)}: Pacemaker, {parts}, {config.corosync.summary}"
+        shows_votes = config.is_whole or config.has_corosync_conf
+        nodes = config.corosync.summary if shows_votes else number_of(len(config.names), "node")
+        return f"{escaped(config.name)}: Pacemaker, {parts}, {nodes}"
 
     def facts(self, config: Config) -> Mapping[str, str]:
         return {**super().facts(config), "fencing": _fencing(config)}
