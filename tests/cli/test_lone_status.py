@@ -49,6 +49,7 @@ def test_each_status_shows_its_state(case):
 
 
 @every_case
+@pytest.mark.sampled
 def test_an_unknown_line_or_a_filter_is_never_healthy(case):
     lines = case.pasted.splitlines()
     texts = [case.pasted.replace("\n", " | grep -v x\n", 1)]
