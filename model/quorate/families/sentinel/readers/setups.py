@@ -123,6 +123,7 @@ class Setup:
     def compared(self, member: str, group: str) -> MemberSettings:
         """The directives in effect, without those about other masters than `group`."""
         values: dict[str, tuple[str | None, Place]] = {}
+        lists = {name: self.joined(name) for name in LISTS}
         for line in self.directives:
             name, arguments = line.name, line.arguments
             if name in (*ABOUT_A_MASTER, "sentinel.monitor"):
@@ -130,7 +131,7 @@ class Setup:
                     continue
                 arguments = arguments[1:]
             if not line.spelling or is_directive(line.spelling):
-                text = self.joined(name) if name in LISTS else " ".join(arguments)
+                text = lists.get(name, " ".join(arguments))
                 is_usable = line.parsed is not None and "#" not in arguments
                 values[name] = (text if is_usable else None, line.place)
         return MemberSettings(member, self.place, values, self.version)
