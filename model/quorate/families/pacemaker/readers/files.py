@@ -43,7 +43,6 @@ from quorate.families.pacemaker.readers.limits import extreme_times
 from quorate.families.pacemaker.readers.nodes import CibNode, read_nodes
 from quorate.families.pacemaker.readers.pasted import PCS_PARTS, Part, Parts
 from quorate.families.pacemaker.readers.pcs import parse_pcs, parse_pcs_parts
-from quorate.families.pacemaker.readers.resources import NOTIFY_NOTES
 from quorate.families.pacemaker.readers.sbd import read_sbd
 from quorate.families.pacemaker.readers.scripts.build import Build
 from quorate.families.pacemaker.readers.scripts.reading import read_scripts
@@ -234,7 +233,7 @@ def _cluster(
         config = _with_idle(cib, config, nodes, statuses.modelled)
     cib.notes |= dict.fromkeys(extreme_times(cib, options))
     if not is_whole:  # A part of the configuration cannot show that a setting is absent.
-        cib.notes = {note: None for note in cib.notes if note.id not in NOTIFY_NOTES.values()}
+        cib.notes = {note: None for note in cib.notes if not note.id.endswith("-notify")}
     cib.notes |= dict.fromkeys(replication_health(cib, config, nodes))
     for status in statuses.others:
         cib.notes |= dict.fromkeys([*other_status_health(cib, config, status)])

@@ -29,11 +29,8 @@ from quorate.text import written
 MOST_PRIMITIVES = 10_000
 
 _OPERATIONS = ("start", "stop", "monitor", "promote", "demote")
-NOTIFY_NOTES = {
-    **dict.fromkeys(("drbd", "pgsqlms"), "needs-notify"),
-    **dict.fromkeys(("ag", "db2", "mariadb", "mysql", "pgsql", "redis"), "no-notify"),
-}
-"""The note for each agent whose promotable clone depends on notifications (P14)."""
+_NEED_NOTIFICATIONS = {"drbd", "pgsqlms"}
+_USE_NOTIFICATIONS = {*_NEED_NOTIFICATIONS, "ag", "db2", "mariadb", "mysql", "pgsql", "redis"}
 
 
 @dataclass
@@ -192,7 +189,7 @@ class ResourceReader:
             self._check_history(
                 name, dict(on_fail), is_cloned=any(p.tag != "group" for p in parents)
             )
-        if promotable and kind[2] in NOTIFY_NOTES:
+        if promotable and kind[2] in _USE_NOTIFICATIONS:
             self._check_notifications(kind[2], parents[-1], meta, parameters)
         kept = PARAMETERS & settings.keys()
         if kind[2] not in PING_AGENTS or parameters.text("name") == "pingd":
@@ -240,17 +237,17 @@ class ResourceReader:
         notify = self._meta([clone], Context(agent=("", "", ""))).text("notify")
         values = {notify.lower(), parameters.text("ignore_missing_notifications").lower()}
         # Earlier exports hide both values, and hardly anyone writes out the default of false.
-        if values.isdisjoint({*TRUE, "removed"}):
-            # On the primitive, the attribute may satisfy the agent's own test.
-            is_misplaced = meta.text("notify").lower() in TRUE
-            name, note_id = meta.owner, "no-notify" if is_misplaced else NOTIFY_NOTES[agent]
-            is_certain = note_id == "needs-notify"
-            effect = "does not start" if is_certain else "may not follow a new primary"
-            text = (
-                f"the resource {written(name)} {effect} without notifications; set notify=true on "
-                f"{written(clone.id)}"
-            )
-            self.cib.note(NoteKind.WARNING, clone, text, id=note_id, about=[name])
+        if values & {*TRUE, "removed"}:
+            return
+        subject, about = f"the resource {written(meta.owner)}", [meta.owner]
+        remedy = f"set notify=true on {written(clone.id)}"
+        # On the primitive, the attribute may satisfy the agent's own test (P14).
+        if agent in _NEED_NOTIFICATIONS and meta.text("notify").lower() not in TRUE:
+            text = f"{subject} does not start without notifications; {remedy}"
+            self.cib.note(NoteKind.WARNING, clone, text, id="needs-notify", about=about)
+        else:
+            text = f"{subject} may not follow a new primary without notifications; {remedy}"
+            self.cib.note(NoteKind.WARNING, clone, text, id="no-notify", about=about)
 
     def _check_misplaced(self, name: str, parameters: Mapping[str, Setting]) -> None:
         for key in ("target-role", "is-managed", "resource-stickiness", "migration-threshold"):
