@@ -8,7 +8,7 @@ from typing import Any
 from quorate.checker.candidates import TOOLS, is_unrelated_name
 from quorate.checker.family import Loaded
 
-OUT_OF_SCOPE = "Not covered: capacity, name resolution, cabling, probes and client routing."
+OUT_OF_SCOPE = "Out of scope: capacity, name resolution, cabling, probes and client routing."
 
 _MOST_LISTED = 1000
 _SETTINGS = {".cfg", ".conf", ".ini", ".res", ".yml", ".yaml"}
