@@ -13,7 +13,6 @@ CONFIGURED = "it is a setting, which quorate takes from the configuration"
 
 IRRELEVANT = {
     "corosync-cfgtool": {NAME: r"(?:ID|LINK:|ring|nodeid:?) +\d+", CABLING: r"mtu: \d+"},
-    "corosync-quorumtool -l": {NAME: r"^ +\d+", CONFIGURED: r"\d+ +A,V"},
     "cmapctl": {NAME: r"r\(\d\)", HISTORY: "join_count.*"},
     "^ping": {NAME: r"\S+ bytes|(?:icmp_seq|ttl)=\d+", DERIVED: r".* received|time \d+ms"},
     "bonding": {NAME: "(?:addr|ID):.*", CABLING: r"(?:\(ms\)|Speed):.*", HISTORY: "Count:.*"},
@@ -63,7 +62,7 @@ IRRELEVANT = {
         CAPACITY: r"link-refcount\n\d+",
     },
     "sentinel (?:replicas|sentinels)": {CONFIGURED: r"down-after-milliseconds\n\d+"},
-    "pvecm status": {NAME: "(?:Date|ID|Config Version):.*", DERIVED: "^Quorum:.*"},
+    "pvecm status": {NAME: "(?:Date|ID):.*", DERIVED: "^Quorum:.*"},
     "pcs status$": {NAME: "Last updated:.*", DERIVED: r"\d+ [a-z ]+ configured"},
     "ha-manager status": {SUMMED_UP: "active, .*"},
     "pvesm status": {DERIVED: r"[\d.]+%"},

@@ -109,7 +109,7 @@ STATUSES = [
     ),
     *recorded(REDIS, "redis-6.2", "masters", "sentinels shop", "ckquorum shop"),
     MASTER_ADDRESS,
-    Status(COROSYNC, "pvecm status", QUORUM),
+    Status(COROSYNC.sub("version: 2", "version: 2\nconfig_version: 3"), "pvecm status", QUORUM),
     Status(PACEMAKER, "pcs status", linux.STATUS),
     Status(PROXMOX, "ha-manager status", HA),
     Status(PROXMOX, "pvesm status", STORAGES),

@@ -172,6 +172,12 @@ DIFFERENT = {
     "consensus": (pve_copy("consensus: 9000"), DOUBT),
     "SBD_DEVICE": (HANA.add("hana2/sbd", "SBD_DEVICE=/dev/sdz"), DOUBT),
     "SBD_WATCHDOG_DEV": (with_sbd(f"{DISK}\nSBD_WATCHDOG_DEV=/dev/null"), DOUBT),
+    "DEVICE": (with_sbd(""), DOUBT),
+    "_DEVICE": (HANA.add("hana2/sbd", '#SBD_DEVICE=""'), DOUBT),
+    "postgresql.bin_dir": (
+        with_patroni("postgresql.bin_dir", db1="/usr/edb/as16", db2="/opt/pgpro/std-15"),
+        DOUBT,
+    ),
     "SBD_OPTS": (with_sbd(f"{DISK}\nSBD_OPTS='-n hana1'"), DOUBT),
 }
 
@@ -194,6 +200,8 @@ def test_a_difference_names_the_setting_and_the_member(tmp_path, name):
         with_patroni("postgresql.parameters.archive_timeout", db1=60, db2="1min", db3="60s"),
         copies(in_totem("secauth: off\ncrypto_hash: none\ntoken: 3000")),
         pasted(f"{CONF}logging {{\ndebug: on\n}}"),
+        with_redis("maxclients 20000"),
+        with_patroni("postgresql.parameters.max_wal_size", db1="1GB", db2="4GB"),
         hana_copy("join: 50"),
         pve_copy("# A comment"),
         with_sbd(f"{DISK};\nSBD_PACEMAKER=1\nSBD_WATCHDOG_DEV=/dev/watchdog1\nSBD_OPTS='-n hana2'"),
@@ -210,6 +218,9 @@ def test_other_spellings_and_per_member_settings_agree(tmp_path, given):
         ("*/redis.conf", "client-output-buffer-limit replica {} 0 0", "1gb", "1kb"),
         ("*/redis.conf", "repl-diskless-sync-delay {}", 0, 3600),
         ("*/redis.conf", "replica-ignore-maxmemory {}", "yes", "no"),
+        ("*/redis.conf", "maxmemory-clients {}", "5%", "1kb"),
+        ("*/sentinel.conf", "sentinel current-epoch {}", 7, 2**63 - 1),
+        ("*/sentinel.conf", "sentinel current-epoch 7\nsentinel leader-epoch sessions {}", 7, 999),
         ("*/etcd.yml", "max-txn-ops: {}", 1024, 0),
         ("*/etcd.yml", "max-concurrent-streams: {}", 1000, 1),
         ("*/etcd.yml", "tls-max-version: TLS1.2\ntls-min-version: {}", "TLS1.2", "TLS1.3"),
@@ -238,6 +249,26 @@ def test_copies_that_are_named_one_by_one_are_one_cluster(tmp_path):
     folder = copies(in_totem("token: 5000")).save(tmp_path)
     [loaded] = read_inputs(sorted(folder.glob("*/corosync.conf"))).loaded
     assert [note.id for note in differences(loaded)] == [DOUBT]
+
+
+@pytest.mark.parametrize(
+    ("folders", "clusters"),
+    [("host1 host2", 1), ("sosreport-a sosreport-b", 1), ("prod staging", 2), ("site1 site2", 2)],
+)
+def test_only_the_folders_of_machines_are_joined(tmp_path, folders, clusters):
+    texts = zip(folders.split(), (CONF, in_totem("token: 5000")), strict=True)
+    files = {f"{folder}/corosync.conf": text for folder, text in texts}
+    assert len(read_inputs([Input(lambda: files).save(tmp_path)]).loaded) == clusters
+
+
+@pytest.mark.parametrize(
+    ("key", "path", "is_version"),
+    [("data", "/pgsql/{}/data", True), ("data", "/data/pg{}", False), ("bin", "/db/{}/bin", True)],
+)
+def test_a_likely_version_in_a_path_is_a_condition(tmp_path, key, path, is_version):
+    given = with_patroni(f"postgresql.{key}_dir", db1=path.format(15), db2=path.format(16))
+    conditions = load(given, tmp_path).config.conditions
+    assert any("major version" in condition.what for condition in conditions) == is_version
 
 
 def test_a_shared_client_url_identifies_no_host(tmp_path):

@@ -27,7 +27,7 @@ from tests.sweeping import more
 
 SIMILAR = [s for s in STATUSES if s.command.endswith(("2 -p 6379 info", "sentinels shop"))]
 CASES = [*(status for status in STATUSES if status not in SIMILAR), *more(SIMILAR)]
-PAIR = Configured(cluster_name="lab", nodes=2, links=1, ceph_monitors=3)
+PAIR = Configured(cluster_name="lab", nodes=2, links=1, votes={1: 1, 2: 1}, ceph_monitors=3)
 
 
 def symptoms(command, text, form=None):
@@ -129,6 +129,9 @@ def test_a_replica_may_be_as_old_as_its_schedule_allows(tmp_path, schedule, date
         (ENDPOINTS, {"20480": "1500000000"}, []),
         (UNIT, {"active (running)": "inactive (dead)"}, ["unhealthy-status"]),
         (UNIT, {"Main PID": "Error"}, ["unhealthy-status"]),
+        (UNIT, {"Loaded: loaded": "Loaded: masked"}, ["unhealthy-status"]),
+        (UNIT, {"Main PID": 'Status: "Redis is loading..."\nMain PID'}, ["unhealthy-status"]),
+        (UNIT, {"Main PID": 'Status: "Ready to accept connections"\nMain PID'}, []),
         (UNIT, {"running": "exited"}, ["unhealthy-status"]),
         (UNIT, {"active (running)": "activating (auto-restart)"}, ["unhealthy-status"]),
         (MASTER_ADDRESS, {"2.1": "2.2"}, ["not-ready"]),

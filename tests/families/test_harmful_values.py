@@ -3,6 +3,8 @@
 import pytest
 
 import quorate
+from quorate.checker.notes import NoteKind
+from tests.families.edited import example
 from tests.families.note_cases import DRBD, HANA, QDEVICE, TRIO
 
 
@@ -18,6 +20,25 @@ def fencing(parameter):
     return DRBD.sub("ip=192.0.2.101", f"ip=192.0.2.101 {parameter}")
 
 
+def dump(line):
+    header = f"==Dumping header on disk /dev/sdb\nTimeout (watchdog) : 15\n{line}\n"
+    return f"root@hana2:~# sbd -d /dev/sdb dump\n{header}"
+
+
+def disks(*lines):
+    return HANA.sub("/dev/disk/by-id/scsi-sbd", "/dev/sdb").add("*.crm", "".join(map(dump, lines)))
+
+
+def joined(last_id, last_address):
+    lines = (
+        f"runtime.members.{node}.ip (str) = r(0) ip(192.0.2.{address})\n"
+        f"runtime.members.{node}.status (str) = joined\n"
+        for node, address in ((1, 1), (2, 2), (last_id, last_address))
+    )
+    return TRIO.add("cmapctl.txt", "".join(lines))
+
+
+PAIR = example("proxmox-pair")
 ANY_INSTANCE = HANA.sub("(?<=address database-clone):\\w+")
 FLAWS_AND_TWINS = [
     ("short-consensus", totem("consensus: 3599"), totem("consensus: 3600")),
@@ -34,6 +55,18 @@ FLAWS_AND_TWINS = [
     ("extreme-time", fencing("power_timeout=1"), fencing("power_timeout=0")),
     ("extreme-time", *(DRBD.sub("(?=stonith-enabled)", f"cluster-delay={t} ") for t in (1, 30))),
     ("not-modelled", fencing("privlvl=user"), fencing("privlvl=OPERATOR")),
+    ("not-modelled", *(fencing(f"ipmitool_path=/bin/{name}") for name in ("true", "ipmitool"))),
+    ("not-modelled", fencing("ipmitool_path=true"), fencing("ipmitool_path=removed")),
+    ("extreme-time", *(fencing(f"stonith_status_sleep={time}") for time in (600, "removed"))),
+    ("extreme-time", *(DRBD.sub("op monitor", f"op monitor start-delay={t}") for t in ("9h", 60))),
+    ("not-modelled", totem("netmtu: 50"), totem("netmtu: 1400")),
+    ("not-modelled", totem("merge: 3600000"), totem("merge: 400")),
+    ("broken-fencing", disks("Number of slots : 1"), disks("Number of slots : 2")),
+    ("broken-fencing", disks("Timeout (loop) : 60"), disks("Timeout (loop) : 1")),
+    ("broken-fencing", *(disks(f"UUID : {'a' * 36}", f"UUID : {digit * 36}") for digit in "ba")),
+    ("corosync-not-ready", joined(7, 3), joined(3, 3)),
+    ("corosync-not-ready", joined(3, 9), joined(3, 3)),
+    ("not-modelled", *(PAIR.add("replication.cfg", f"\trate {rate}") for rate in (0.001, 10))),
     ("colocation-without-role", ANY_INSTANCE, ANY_INSTANCE.sub("IPaddr2", "Dummy")),
 ]
 
@@ -42,6 +75,10 @@ FLAWS_AND_TWINS = [
 def test_only_the_harmful_value_is_reported(tmp_path, note_id, flaw, twin):
     def reported(files):
         notes = quorate.load(files.save(tmp_path)).notes
-        return {note.id for note in notes if note.is_warning or note.is_reason}
+        return {
+            note.id
+            for note in notes
+            if note.is_warning or note.is_reason or note.kind is NoteKind.NOW
+        }
 
     assert (reported(flaw), reported(twin)) == ({note_id}, set())

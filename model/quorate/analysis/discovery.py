@@ -35,7 +35,7 @@ from quorate.checker.notes import NoteKind
 from quorate.checker.settings_files import is_settings_file, named_after, settings_of
 from quorate.errors import InputError, Place
 from quorate.families import BUILT_IN, BUILT_ON
-from quorate.families.corosync.recognition import copies_on_nodes
+from quorate.families.corosync.recognition import copies_on_nodes, is_node_folder
 from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.deployment.ansible.recognition import is_playbook
 from quorate.families.deployment.compose.recognition import variants_among
@@ -307,7 +307,10 @@ def _read_as_one(family: str, folder: Path, first: Path, *rest: Path) -> Loaded[
 def _is_copy_on_node(folder: Path, part: Found) -> bool:
     """Whether a corosync.conf is filed under the name of one of its nodes."""
     names = {name.lower().partition(".")[0] for name in part.path.relative_to(folder).parts[:1]}
-    return part.family == "corosync" and any(node.partition(".")[0] in names for node in part.nodes)
+    is_named = any(node.partition(".")[0] in names for node in part.nodes)
+    return part.family == "corosync" and (
+        is_named or any(is_node_folder(name, part.path) for name in names)
+    )
 
 
 def _unless_continued(part: Found, neighbours: Sequence[Found]) -> Found:

@@ -14,6 +14,7 @@ from quorate.families.kit.health.recognition import may_be_output, shows_health
 _SECTION = rb"(?m)^[ \t]*+(?:totem|nodelist|quorum)[ \t:]*+\{"
 _STATUS = rb"(?m)^[ \t]*+(?:Votequorum information|Quorum provider:[ \t]++corosync_|Nodeid +Votes )"
 _TERMINAL = rb"(?m)^[ \t]*+(?:\[?[\w.-]++@[\w.-]++[: ].{0,200}?[#$] |[#$] [a-z]|==== )"
+_MACHINE = r"(?i)(?:sosreport|scc|nts)[-_].+|(?:host|node|server|srv|member|vm|pve|n)[-_]?\d+"
 _MOST_PASTED = 4 * 1024 * 1024
 
 
@@ -56,11 +57,17 @@ def is_node_in(name: str, configuration: Path) -> bool:
     return bool(short and re.search(pattern, head_of(configuration)))
 
 
+def is_node_folder(name: str, configuration: Path) -> bool:
+    """Whether a folder's name stands for a machine, and not for an environment or a revision."""
+    label = re.sub(r"^(?:corosync|etc|conf|config)[-_]|[-_](?:corosync|etc|conf|config)$", "", name)
+    return bool(re.fullmatch(_MACHINE, label)) or is_node_in(label, configuration)
+
+
 def _folder_of_copy(path: Path) -> Path | None:
     """The cluster's folder, if a subfolder, file name or prompt shows whose corosync.conf it is."""
     if path.name == "corosync.conf":
         home = next((p for p in path.parents if p.name not in {"etc", "corosync"}), path.parent)
-        return home.parent if is_node_in(home.name, path) else None
+        return home.parent if is_node_folder(home.name, path) else None
     if not is_conf(path, head := head_of(path)):
         return None
     label = re.sub(r"[-_.]?corosync[-_.]?(?:conf[-_.]?)?", "", path.name)
@@ -103,11 +110,13 @@ def groups_in(paths: Sequence[Path], *, joins_copies: bool = False) -> Iterator[
         return match[1].strip() if match else ""
 
     names = {conf: name(conf, "cluster_name") for conf in groups}
+    nodes = {c: {*re.findall(rb"\b(?:name|ring0_addr): *(\S+)", heads[c])} for c in groups}
     firsts = {(c.parent, names[c]): c for c in groups if c.name == "corosync.conf"}
     for conf in names if joins_copies else ():
         folder = _folder_of_copy(conf)
         first = firsts.setdefault((folder, names[conf]), conf) if folder else conf
-        if first != conf and first in groups:
+        are_strangers = nodes[first] and nodes[conf] and not nodes[first] & nodes[conf]
+        if first != conf and first in groups and not are_strangers:
             groups[first] += groups.pop(conf)
     for status in statuses:
         own = name(status, "Name")

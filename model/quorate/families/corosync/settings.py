@@ -99,14 +99,17 @@ SETTINGS = SettingsTable[Literal["all"]](
         Entry(
             within(
                 "totem",
-                "merge downcheck fail_recv_const seqno_unchanged_const window_size "
+                "downcheck fail_recv_const seqno_unchanged_const window_size "
                 "max_network_delay max_messages miss_count_const "
                 "cancel_token_hold_on_retransmit threads",
             ),
             _PACE,
         ),
+        # T8: a minute or more between attempts to merge, or frames of under 500 bytes.
+        Entry("totem.merge", Touches("all", harmless_form=r"(?![6-9]\d{4}|\d{6}).*")),
+        Entry("totem.netmtu", Touches("all", harmless_form=r"(?!([1-9]\d?|[1-4]\d\d)$).*")),
         Entry("totem.token_warning", _PACE, since=(3,)),
-        Entry(within("totem", "keyfile key netmtu ip_version block_unlisted_ips"), _OWN_NETWORK),
+        Entry(within("totem", "keyfile key ip_version block_unlisted_ips"), _OWN_NETWORK),
         Entry(
             within(
                 "totem",
@@ -190,6 +193,7 @@ AGREEMENT = Agreement(
         "quorum.device.net.port": "5403",
         "totem.version": "2",
         "totem.join": "50",
+        "totem.merge": "200",
         "totem.token_retransmits_before_loss_const": "4",
         "totem.link_mode": "passive",
         "totem.rrp_mode": "none",

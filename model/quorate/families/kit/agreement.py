@@ -8,7 +8,7 @@ from typing import Any, Literal, NamedTuple
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
-from quorate.families.kit.settings import Harmless, SettingsTable, Version, quoted_key
+from quorate.families.kit.settings import Harmless, SettingsTable, Touches, Version, quoted_key
 from quorate.families.kit.value_types import TEXT
 from quorate.text import LISTED, abridged, enumerated, written
 
@@ -69,7 +69,9 @@ class Agreement:
         return _is_among(name, self.essential) or not is_exempt
 
     def is_essential(self, name: str) -> bool:
-        is_read_once = self.reads_one_copy and not self._is_harmless(name)
+        entry = self.table.entry(name)
+        is_tuning = entry and isinstance(entry.effect, Touches) and entry.effect.harmless_form
+        is_read_once = self.reads_one_copy and not (is_tuning or self._is_harmless(name))
         return is_read_once or _is_among(name, self.essential)
 
     def notes(self, members: Sequence[MemberSettings]) -> Iterator[Note]:

@@ -344,7 +344,7 @@ _OWN_PARAMETERS = within(
     "postgresql.parameters",
     "*_file *_dir *_director* *_path *_command log* syslog_* unix_socket_* application_name *_mem "
     "*_buffers *_cost *_concurrency effective_cache_size huge_page* max_parallel_* "
-    "synchronous_standby_names listen_addresses port cluster_name",
+    "synchronous_standby_names listen_addresses port cluster_name m??_wal_size",
 )
 _FROM_THE_DCS = within(  # G5
     "postgresql.parameters",
@@ -387,7 +387,7 @@ AGREEMENT = Agreement(
         "consul.dc raft.password *.namespace *.labels* *.scope_label *.context": str,
         "*.archive_timeout *.checkpoint_timeout *.authentication_timeout *_status_interval "
         "*_naptime *_warning *.tcp_keepalives_i*": partial(types.meaning, unit="s"),
-        "*_wal_size *_keep_size": partial(types.meaning, unit="MB"),
+        "*_keep_size": partial(types.meaning, unit="MB"),
     },
     untyped=types.meaning,
 )

@@ -56,9 +56,8 @@ def meaning(text: str, unit: str = "") -> float | str:
 
 def major_version(directory: str) -> str | None:
     """Return the major version of PostgreSQL that the path of its programs shows."""
-    found = re.search(
-        r"(?:postgres|pg)[a-z]*[-_/@]?(9\.[0-6]|[12][0-9])(?![0-9])", directory.lower()
-    )
+    product = r"(?:postgres|pg|edb)[a-z]*(?:/(?:std|ent|1c|as))?"
+    found = re.search(rf"{product}[-_/@]?(9\.[0-6]|[12][0-9])(?![0-9])", directory.lower())
     return found[1] if found else None
 
 

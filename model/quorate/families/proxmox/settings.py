@@ -243,7 +243,7 @@ JOB: Table = SettingsTable(
         Entry("schedule", Modelled("S4", types.SCHEDULE)),
         Entry("disable", Modelled("S4", types.SWITCH)),
         Entry("remove_job", Modelled("S4", choice("local full"))),
-        Entry("rate", Harmless("timing is not modelled")),
+        Entry("rate", Modelled("S4", TEXT)),
         Entry("comment", _INFORMATION),
     ),
     defaults=(Default("schedule", "*/15"), Default("disable", "0")),

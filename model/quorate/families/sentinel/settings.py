@@ -162,6 +162,10 @@ SETTINGS = SettingsTable[Claims](
         # A replica that evicts keys diverges, and a long delay holds up its full resync (R10).
         Entry("replica-ignore-maxmemory", Touches(DATA, ("yes",))),
         Entry("repl-diskless-sync-delay", Touches(SURVIVAL, harmless_form=r"(?!\d{3,}$).*")),
+        Entry(
+            "maxmemory-clients", Touches(SURVIVAL, harmless_form=r"(?![1-9](\d{,5}|\d{,2}k)b?$).*")
+        ),
+        Entry(within("sentinel", "config-epoch leader-epoch current-epoch"), Modelled("R10", TEXT)),
         Entry("cluster-enabled", Touches(WRITES, ("no",))),
         # In this mode, a master neither expires nor evicts keys, so it may run out of memory.
         Entry("import-mode", Touches(SURVIVAL, ("no",))),
@@ -178,11 +182,8 @@ SETTINGS = SettingsTable[Claims](
             Harmless("it applies only with cluster-enabled"),
         ),
         Entry(
-            within(
-                "sentinel",
-                "master-reboot-down-after-period config-epoch leader-epoch current-epoch",
-            ),
-            Harmless("it paces or numbers failovers, and the model has no clock (V5, R5)"),
+            "sentinel.master-reboot-down-after-period",
+            Harmless("it paces failovers, and the model has no clock (V5, R5)"),
         ),
         Entry(
             within("sentinel", "notification-script client-reconfig-script deny-scripts-reconfig"),
@@ -202,7 +203,7 @@ SETTINGS = SettingsTable[Claims](
             Harmless("it is about the files, and a disk may stall (R8) but returns no errors"),
         ),
         Entry(
-            "maxmemory-samples maxmemory-eviction-tenacity maxmemory-clients hash-max-* "
+            "maxmemory-samples maxmemory-eviction-tenacity hash-max-* "
             "list-max-* set-max-* zset-max-* hll-sparse-max-bytes proto-max-bulk-len "
             "tracking-table-max-keys acllog-max-len prefetch-batch-max-size "
             "lazyfree-* activerehashing activedefrag active-defrag-* "
@@ -243,7 +244,7 @@ AGREEMENT = Agreement(
     per_member="bind* port tls-port *announce* replicaof replica-priority dir save *file *filename "
     "*-dir appenddirname *-file-pass unixsocket* rdma-* cluster-* daemonize supervised log* "
     "syslog-* crash-* always-show-logo *proc-title* slowlog-* commandlog-* latency-* *cpulist "
-    "io-threads* oom-* tcp-backlog socket-mark-id ignore-warnings availability-zone "
+    "io-threads* oom-* tcp-backlog socket-mark-id ignore-warnings availability-zone maxclients "
     + within("sentinel", "myid known-* *-epoch *-script"),
     checked_elsewhere="requirepass masterauth masteruser user acl-pubsub-default protected-mode "
     "*rename-command tls-replication tls-protocols tls-auth-clients include "
@@ -251,6 +252,7 @@ AGREEMENT = Agreement(
     defaults={
         "databases": "16",
         "loadmodule": "",
+        "maxmemory-clients": "0",
         "notify-keyspace-events": "",
         "maxmemory-policy": "noeviction",
         "proto-max-bulk-len": "512mb",

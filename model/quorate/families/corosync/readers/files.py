@@ -244,11 +244,15 @@ class Texts:
         self, cluster: Cluster, users: Users, storage: Configured | None = None
     ) -> list[Note]:
         """Return a note for each output that is not healthy. `users` need not have the QDevice."""
+        numbered = cluster.nodes if len(self._numbers("nodeid")) >= len(cluster.nodes) else ()
         configured = replace(
             storage or Configured(),
             cluster_name=cluster.name if "totem.cluster_name" in cluster.places else "",
             nodes=len(cluster.nodes),
             links=min(len(node.addresses) for node in cluster.nodes) if self.confs else 0,
+            votes={node.id: node.votes for node in numbered},
+            addresses={node.id: node.addresses for node in numbered},
+            config_version="".join(self._numbers("config_version")[-1:]),
         )
         symptoms = [s for output in self.health for s in output.symptoms(configured)]
         symptoms += (s for one in self.interfaces for s in one.symptoms(cluster, self.addresses))
@@ -261,6 +265,11 @@ class Texts:
             text = "this cluster service does not start at boot; enable it with systemctl"
             notes.append(Note(NoteKind.ASSUMED, place, text, id="disabled-at-boot"))
         return notes
+
+    def _numbers(self, key: str) -> list[str]:
+        """The numbers that corosync.conf states for a key, as opposed to derived ones."""
+        text = self.confs[0][0].text if self.confs else ""
+        return re.findall(rf"(?m)^[ \t]*+{key}: *0*(\d+)\b", text)
 
     def skip(self, output: Output, source: str) -> None:
         """Record as skipped the output of a read-only command, unless it shows the version."""
@@ -296,6 +305,15 @@ class Texts:
             raise InputError(reason, shown(first))
         for status in compared:
             notes += differences(status, cluster)
+            versions = self._numbers("config_version")
+            if (
+                versions
+                and status.config_version.isdecimal()
+                and status.config_version not in versions
+            ):
+                text = "Config Version differs from corosync.conf; save both again"
+                place = status.places["Config Version"]
+                notes.append(Note(NoteKind.WARNING, place, text, id="status-differs"))
         device = cluster.device
         node = device and not device.on_node and self.addresses.node_at(device.host, cluster)
         if device and node:

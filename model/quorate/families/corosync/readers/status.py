@@ -48,6 +48,7 @@ class Status:
     """The members whose rows do not show that the QDevice is alive and votes for them."""
     quorum: int = 0
     """The votes that a quorate partition needs, or 0 if the status does not show them."""
+    config_version: str = ""
 
 
 def strange_line(text: str) -> int | None:
@@ -130,6 +131,7 @@ def read_status(text: str, source: str) -> Status:
         and fields.get("Quorum", "0").isdecimal(),
         tuple(node.name for node in members if not device_flags[node.id].startswith("A,V,")),
         count("Quorum") if re.fullmatch(r"[0-9]{1,10}", fields.get("Quorum", "")) else 0,
+        fields.get("Config Version", ""),
     )
 
 

@@ -5,8 +5,10 @@ function takes an output's plain text, and returns the difference in words or an
 """
 
 import re
-from collections.abc import Callable, Collection
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from ipaddress import ip_address
 from typing import TypeAlias
 
 
@@ -17,6 +19,9 @@ class Configured:
     cluster_name: str = ""
     nodes: int = 0
     links: int = 0
+    votes: Mapping[int, int] = field(default_factory=dict)
+    addresses: Mapping[int, Collection[str]] = field(default_factory=dict)
+    config_version: str = ""
     drbd_resources: Collection[str] = ()
     has_one_drbd_primary: bool = False
     zfs_pools: Collection[str] = ()
@@ -54,11 +59,29 @@ def compare_peers(text: str, cluster: Configured) -> str:
     return _LINK if any(len(_distinct(r"^LINK: (\d)", p)) < cluster.links for p in peers) else ""
 
 
+def compare_votes(text: str, cluster: Configured) -> str:
+    rows = re.findall(r"(?m)^(?!(?:0x)?0++ )(0x[\da-f]++|[1-9]\d{0,19}) (\d{1,20}) ", text)
+    votes = {int(node, 0): int(count) for node, count in rows}
+    if len(votes) < cluster.nodes:
+        return _NODE
+    differs = cluster.votes and votes != cluster.votes
+    return "the node IDs or votes differ from corosync.conf" if differs else ""
+
+
 def compare_joined_members(text: str, cluster: Configured) -> str:
     joined = _distinct(r"members\.(\d++)\.status", text)
     if len(joined) < cluster.nodes or joined != _distinct(r"members\.(\d++)\.", text):
         return _NODE
+    if cluster.votes and joined != {*map(str, cluster.votes)}:
+        return "the node IDs differ from corosync.conf"
+    for node, addresses in cluster.addresses.items():
+        shown = _distinct(r"ip\(([^)]++)", "".join(_distinct(rf"members\.{node}\.ip .*", text)))
+        with suppress(ValueError):  # A host name may stand for any address.
+            if addresses and {*map(ip_address, shown)} - {*map(ip_address, addresses)}:
+                return "a node's address differs from corosync.conf"
     versions = _distinct(r"config_version \S++ = (\d++)", text)
+    if cluster.config_version and versions - {cluster.config_version}:
+        return "a node's config_version differs from corosync.conf"
     return "the nodes run different versions of corosync.conf" if len(versions) > 1 else ""
 
 

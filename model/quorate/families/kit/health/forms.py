@@ -132,7 +132,7 @@ FORMS = (
             r"(?: \(local\))?",
         ),
         required="Nodeid .+",
-        compare=configured.nodes_listed_by(r"^(?!(?:0x)?0++ )(\w++) \d++ "),
+        compare=configured.compare_votes,
     ),
     HealthyForm(
         component="corosync",
@@ -381,7 +381,7 @@ FORMS = (
             rf"(?:Global|Resource) .*\n{_RULE}(?:\n(?!(?:Resource|Sites?|Hosts?) ).*)*+",
             rf"(?:Sites?|Hosts?) .*\n{_RULE}",
             # A site. The status 4 means that its database runs.
-            rf"\S++ {_HANA_STATE}|\S++ (?:30 |\d{(9,)} )?4 \S++(?: [a-z_]++| {_HANA_STATE})++ [PS]",
+            rf"\S++ {_HANA_STATE}|\S++ (?:30 |\d{{9,}} )?4 \S++(?: [a-z_]++| {_HANA_STATE})++ [PS]",
             # A host, with its roles, score, site, replication mode and version.
             r"\S++ (?:PROMOTED|DEMOTED) (?:30 |\d{9,} )?(?:online )?"
             r"(?:(?:logreplay|delta_)\w*+ \S++ )?"

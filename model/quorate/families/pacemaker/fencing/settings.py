@@ -200,10 +200,15 @@ AGENT_PARAMETERS: Table = SettingsTable(
         Entry("help version usage", Touches(ALL, FALSE)),
         Entry("exec runonfail runonwarn poweroff reset statusvar oid", Touches(ALL)),
         Entry("mode", Touches(RECOVERY, ("pass",))),
-        Entry(_AGENT_TIMEOUTS, Modelled("T9", TEXT)),
+        Entry(f"{_AGENT_TIMEOUTS} stonith_status_sleep", Modelled("T9", TEXT)),
         # A lower IPMI privilege cannot switch a machine off. Earlier exports hide the value.
         Entry("priv privlvl", Touches(RECOVERY, ("administrator", "operator", "removed"))),
         Entry("ilo_powerdown_method", Touches(RECOVERY, ("power", "removed"))),
+        # Another program in place of the one that fences may do nothing, and report success.
+        *(
+            Entry(f"{program}_path", Touches(ALL, ("removed",), f"(.*/)?{program}[^/]*"))
+            for program in ("ipmitool", "mpathpersist", "sbd", "sg_persist")
+        ),
         Entry("random_sleep_range", Touches(RECOVERY)),
         Entry(
             "login username user userid ilo_user passwd password ilo_password passwd_script "
@@ -235,8 +240,8 @@ AGENT_PARAMETERS: Table = SettingsTable(
             Harmless("it says how the device finds a machine, which is assumed to work"),
         ),
         Entry(
-            "amttool_path corosync_cmap_path gcloud_path gnutlscli_path ipmitool ipmitool_path "
-            "mpathpersist_path openstack_path powerman_path sbd_path sg_persist_path sg_turs_path "
+            "amttool_path corosync_cmap_path gcloud_path gnutlscli_path ipmitool "
+            "openstack_path powerman_path sg_turs_path "
             "snmpget_path snmpset_path snmpwalk_path ssh_path store_path sudo_path telnet_path "
             "upsc upscmd vboxmanage_path vgs_path",
             Harmless("it says where a program or the agent's own files are"),
@@ -245,7 +250,7 @@ AGENT_PARAMETERS: Table = SettingsTable(
             "timeout disable_timeout ipmitool_timeout "
             "apitimeout connect_timeout read_timeout operation_timeout stop_timeout errortimeout "
             "warntimeout retries retry_on retrysleep connect_retries read_retries "
-            "stonith_status_sleep timeout_bypass",
+            "timeout_bypass",
             Harmless("it limits how long the agent waits for a device, which is assumed to work"),
         ),
         Entry(

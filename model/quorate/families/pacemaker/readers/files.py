@@ -17,7 +17,7 @@ from quorate.families.corosync.readers import conf_file
 from quorate.families.corosync.readers.addresses import Addresses
 from quorate.families.corosync.readers.files import with_settings
 from quorate.families.corosync.readers.health import with_present_faults
-from quorate.families.corosync.recognition import copies_on_nodes, is_node_in
+from quorate.families.corosync.recognition import copies_on_nodes, is_node_folder
 from quorate.families.corosync.settings import default
 from quorate.families.kit.cluster import Now
 from quorate.families.kit.supplement import KEYS, Table
@@ -155,7 +155,9 @@ def _copies(folder: Path, configurations: Sequence[Path]) -> list[Path]:
     for place in ("", "sysconfig/", "etc/sysconfig/", "etc/default/"):
         for path in sorted(folder.glob(f"*/{place}sbd")):
             node = path.relative_to(folder).parts[0]
-            if path.is_file() and any(is_node_in(node, own) for own in (*configurations, *copies)):
+            if path.is_file() and any(
+                is_node_folder(node, own) for own in (*configurations, *copies)
+            ):
                 copies.append(path)
     return copies
 
@@ -221,7 +223,7 @@ def _cluster(
     sbd_notes: list[Note] = []
     config = replace(
         convert(cib, options, nodes, corosync, "\n".join(h.output.text for h in votes.health)),
-        sbd=_sbd(parts.sbd, sbd_notes.append, build),
+        sbd=_sbd(parts.sbd, sbd_notes.append, build, len(corosync.nodes)),
         is_whole=is_whole,
         has_corosync_conf=has_votes,
         sync_timeout=int(
@@ -291,13 +293,13 @@ def _taken_addresses(config: Config, known: Addresses, file: Place) -> Iterator[
             yield Note(NoteKind.WARNING, place, text, id="address-of-node")
 
 
-def _sbd(parts: Sequence[Part], add_note: AddNote, build: Build | None) -> Sbd | None:
+def _sbd(parts: Sequence[Part], add_note: AddNote, build: Build | None, nodes: int) -> Sbd | None:
     """A filter may have dropped the setting that counts."""
     whole = [part for part in parts if part.is_whole]
     if any("SBD_" in part.output.text for part in whole):
         parts = [part for part in parts if part.is_whole or "SBD_" not in part.output.text]
     texts = [(part.source, part.output.in_place) for part in parts]
-    sbd = read_sbd(texts, add_note, [part.output.host for part in parts])
+    sbd = read_sbd(texts, add_note, [part.output.host for part in parts], nodes)
     if sbd and build and build.sbd_headers and build.sbd_place:
         sbd = replace(sbd, msgwaits=dict.fromkeys(sbd.msgwaits, build.sbd_place))
     if sbd and (filtered := [part for part in parts if not part.is_whole]):

@@ -49,7 +49,11 @@ def _times(cib: Cib, options: Options) -> Iterator[tuple[str, Setting, tuple[flo
         for action, setting in of_operations(cib, attribute):
             if action in {"start", "stop", "promote", "demote", "default"}:
                 yield f"the {action} {attribute}", setting, limits
+            elif (action, attribute) == ("monitor", "start-delay"):
+                yield "the monitor start-delay", setting, (0, 900)
     for device in (one for one in cib.configuration.walk() if one.get("class") == "stonith"):
         for pair in device.all("instance_attributes", "nvpair"):
             if (name := parameter_name(pair.get("name"))) in QUERY_TIMEOUTS:
                 yield name, Setting(pair.get("value"), pair), (3, inf)
+            elif name == "stonith_status_sleep":
+                yield name, Setting(pair.get("value"), pair), (0, 59)

@@ -31,6 +31,7 @@ _WITHOUT_EFFECT = re.compile(
 """Comments, and the other lines of `sbd dump` and `sbd list`."""
 _WATCHDOG = re.compile(r"/dev/.*(?:watchdog|wd).*")
 _TIMEOUT = "SBD_WATCHDOG_TIMEOUT"
+_RECREATE = "initialise the disk again with sbd create"
 
 AGREEMENT = Agreement(
     SBD_VARIABLES,
@@ -73,13 +74,16 @@ class _Variables:
 
 
 def read_sbd(
-    texts: Sequence[tuple[str, str]], add_note: AddNote = lambda _: None, hosts: Sequence[str] = ()
+    texts: Sequence[tuple[str, str]],
+    add_note: AddNote = lambda _: None,
+    hosts: Sequence[str] = (),
+    nodes: int = 0,
 ) -> Sbd | None:
     """Read the SBD settings from /etc/sysconfig/sbd and `sbd dump` output, in one text or several.
     `texts` has pairs of source name and text, and `hosts` has the host of each, if known."""
-    copies: list[tuple[str, dict[str, tuple[str, Place]]]] = []
+    copies: list[tuple[str, Place, dict[str, tuple[str, Place]]]] = []
     headers: dict[str, dict[int, Place]] = {"watchdog": {}, "msgwait": {}}
-    doubts: list[Doubt] = []
+    doubts = [*_unusable_disks(texts, nodes)]
     for (source, whole), host in zip(texts, hosts or [""] * len(texts), strict=True):
         own = {}
         for number, line in enumerate(whole.lstrip("\ufeff").splitlines(), 1):
@@ -97,18 +101,42 @@ def read_sbd(
             elif not _WITHOUT_EFFECT.match(line):
                 reason = "quorate cannot read a line in the SBD settings"
                 doubts.append(Doubt(reason, place=place))
-        if own.keys() & SBD_VARIABLES_READ:
-            copies.append((host, own))
+        is_blank = not re.search(r"(?m)^[ \t]*+[^#\s]", whole)
+        if own or (is_blank and (host or [name for name, _ in texts].count(source) == 1)):
+            copies.append((host, next((at for _, at in own.values()), Place(source)), own))
     if not texts:
         return None
-    places = [next(place for _, place in own.values()) for _, own in copies]
-    names = member_names([host for host, _ in copies], places)
-    members = [*map(_member_settings, names, places, (own for _, own in copies))]
+    configured = [copy for copy in copies if copy[2].keys() & SBD_VARIABLES_READ]
+    # A host may have an unused file beside its real one.
+    known_hosts = {host for host, _, _ in configured if host}
+    copies = configured + [c for c in copies if c not in configured and c[0] not in known_hosts]
+    places = [place for _, place, _ in copies]
+    names = member_names([host for host, _, _ in copies], places)
+    members = [*map(_member_settings, names, places, (own for _, _, own in copies))]
     for note in AGREEMENT.notes(members):
         add_note(note)
     # Pacemaker cannot see sbd's default timeout, so a copy without the variable is the worst case.
-    values = min((own for _, own in copies), key=lambda own: _TIMEOUT in own, default={})
+    values = min((own for _, _, own in configured), key=lambda own: _TIMEOUT in own, default={})
     return _converted(_Variables(values, add_note), headers, doubts, Place(texts[0][0]))
+
+
+def _unusable_disks(texts: Sequence[tuple[str, str]], nodes: int) -> Iterator[Doubt]:
+    """Judge the figures of `sbd dump` that the model does not use (B4)."""
+    paths, uuids = set[str](), dict[str, Place]()
+    for source, text in texts:
+        for dump in re.finditer(r"==Dumping header on disk (\S++)([^=]*+)", text):
+            place = Place(source, text.count("\n", 0, dump.start()) + 1)
+            paths.add(dump[1])
+            uuids |= dict.fromkeys(re.findall(r"UUID\s*+: ([\da-f-]{36})", dump[2]), place)
+            figures = dict(re.findall(r"(slots|loop|watchdog)\)?\s*+: (\d{1,9})", dump[2]))
+            if int(figures.get("slots", nodes)) < nodes:
+                yield Doubt("an SBD disk has too few slots", remedy=_RECREATE, place=place)
+            if int(figures.get("loop", 0)) >= int(figures.get("watchdog", 0)) > 0:
+                reason = "an SBD disk's loop timeout is not below its watchdog timeout"
+                yield Doubt(reason, remedy=_RECREATE, place=place)
+    if len(uuids) > len(paths):
+        reason = "the dumps of an SBD disk show different UUIDs"
+        yield Doubt(reason, remedy="give all nodes the same disk", place=[*uuids.values()][-1])
 
 
 def _member_settings(

@@ -446,7 +446,8 @@ def _check_assumptions(
     if status and (behind := [row for row in status.rows if row.lag * _MIB > max(most, 0)]):
         reason = (
             "replicas lag by more than maximum_lag_on_failover, "
-            f"and cannot take over: {named([row.name for row in behind])}"
+            f"and cannot take over: {named([row.name for row in behind])}; "
+            "if the lag was brief, save patronictl list again"
         )
         reading.unknown(SURVIVAL, behind[0].place, reason)
     if running and not all(member.rewinds for member in cluster.members):

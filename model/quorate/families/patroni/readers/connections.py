@@ -170,10 +170,16 @@ def _check_sizes(reading: Reading, server: Server) -> None:
     if server.parameter("huge_pages").text.lower() in ON and not server.state:
         reading.condition(SURVIVAL, "every host has enough huge pages", is_prescribed=True)
     reserved = server.parameter("superuser_reserved_connections")
-    counts = reserved.text, server.parameter("max_connections").text or "100"
-    if all(re.fullmatch("[0-9]{1,9}", n) for n in counts) and int(counts[0]) >= int(counts[1]):
+    further = server.parameter("reserved_connections")
+    counts = (
+        reserved.text or "3",
+        further.text or "0",
+        server.parameter("max_connections").text or "100",
+    )
+    are_known = (reserved or further) and all(re.fullmatch("[0-9]{1,9}", n) for n in counts)
+    if are_known and int(counts[0]) + int(counts[1]) >= int(counts[2]):
         reason = "PostgreSQL does not start unless max_connections exceeds the reserved connections"
-        reading.defect(reserved.place, reason, "reserve fewer", id="cannot-start")
+        reading.defect((further or reserved).place, reason, "reserve fewer", id="cannot-start")
 
 
 def _check_capacity(reading: Reading, server: Server, replicas: int) -> None:

@@ -22,7 +22,7 @@ from quorate.families.patroni.settings import (
     SHARED_ONLY,
     STORES,
 )
-from quorate.families.patroni.value_types import OFF
+from quorate.families.patroni.value_types import OFF, major_version
 
 _LINE = re.compile(r"([\w.]+)\s*=?\s*(?:'([^']*)'|([^\s#]*))")
 _COMMITS = (*DATA, "no-dual-activity")
@@ -91,6 +91,19 @@ class Server:
         return MemberSettings(self.setup.process.name, self.own.place, values)
 
 
+def _check_versions(reading: Reading, servers: Sequence[Server]) -> None:
+    """Look for signs of different major versions, unless each bin_dir shows its version (G5)."""
+    programs = {server.setting("postgresql.bin_dir").text for server in servers}
+    if all(map(major_version, programs)):
+        return
+    # A number in the last part of data_dir often counts the members instead.
+    parents = (server.setting("postgresql.data_dir").text.rpartition("/")[0] for server in servers)
+    numbers = {(*re.findall(r"(?<![\d.])(?:9\.\d|[12]\d)(?!\d)", path),) for path in programs}
+    if len(numbers - {()}) > 1 or len({*map(major_version, parents)} - {None}) > 1:
+        same = "all members run one major version of PostgreSQL"
+        reading.condition(SURVIVAL, f"{same}, although their bin_dir or data_dir differs")
+
+
 def read_servers(
     reading: Reading, setups: Mapping[str, Setup], running: Value, dynamic: Dynamic
 ) -> dict[str, Server]:
@@ -122,6 +135,7 @@ def read_servers(
 def compare_servers(reading: Reading, servers: Mapping[str, Server]) -> None:
     configured = [server for server in servers.values() if server.own]
     reading.compare(AGREEMENT, [server.compared(configured) for server in configured])
+    _check_versions(reading, configured)
 
 
 def _owners(file: Text, servers: Mapping[str, Server]) -> list[Server]:

@@ -319,6 +319,9 @@ def replications(
             continue
         for key, place in job.strange:
             report.look_up(settings.JOB, key, "", place, guest.id)
+        if re.match(r"0*\.0+[1-9]", job.values.get("rate", "")):
+            reason = f"the job {job.name} is limited to under 0.1 MB/s, and may never finish"
+            report.unknown(job.places["rate"], f"{reason}; raise its rate", guest.id, scope="start")
         # A node's status lists the jobs of all its guests.
         unlisted = (
             (False, statuses[guest.node].place) if guest.node in statuses else (True, job.place)

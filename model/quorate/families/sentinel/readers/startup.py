@@ -203,6 +203,13 @@ def check_limits(reading: Reading, setup: Setup, group: str, connections: int) -
     if re.fullmatch(r"0+|-[0-9]+", syncs.text):  # R10
         reason = "parallel-syncs lets no replica follow a new master until failover-timeout"
         reading.unknown(SURVIVAL, syncs.place, f"{reason}; set it to 1")
+    epochs = [setup.value(f"sentinel.{kind}-epoch", group) for kind in ("leader", "config")]
+    epochs.append(setup.value("sentinel.current-epoch"))
+    with suppress(ValueError):
+        voted, *reached = (int(epoch.text or 0) for epoch in epochs)
+        if not voted <= max(reached) < 2**62:
+            reason = "this sentinel's epochs may keep it from voting; remove the epoch lines"
+            reading.unknown(SURVIVAL, next(e.place for e in epochs if e.text), reason)
     with suppress(ValueError):  # A template hides the sizes.
         name = "client-output-buffer-limit"
         limits = buffer_limits(setup.joined(name)).values()
