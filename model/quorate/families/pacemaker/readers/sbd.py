@@ -130,13 +130,13 @@ def _unusable_disks(texts: Sequence[tuple[str, str]], nodes: int) -> Iterator[Do
             uuids |= dict.fromkeys(re.findall(r"UUID\s*+: ([\da-f-]{36})", dump[2]), place)
             figures = dict(re.findall(r"(slots|loop|watchdog)\)?\s*+: (\d{1,9})", dump[2]))
             if int(figures.get("slots", nodes)) < nodes:
-                yield Doubt("an SBD disk has too few slots", remedy=_RECREATE, place=place)
+                yield Doubt(f"an SBD disk has too few slots; {_RECREATE}", place=place)
             if int(figures.get("loop", 0)) >= int(figures.get("watchdog", 0)) > 0:
                 reason = "an SBD disk's loop timeout is not below its watchdog timeout"
-                yield Doubt(reason, remedy=_RECREATE, place=place)
+                yield Doubt(f"{reason}; {_RECREATE}", place=place)
     if len(uuids) > len(paths):
         reason = "the dumps of an SBD disk show different UUIDs"
-        yield Doubt(reason, remedy="give all nodes the same disk", place=[*uuids.values()][-1])
+        yield Doubt(f"{reason}; give all nodes the same disk", place=[*uuids.values()][-1])
 
 
 def _member_settings(
