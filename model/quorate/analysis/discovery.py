@@ -308,9 +308,8 @@ def _is_copy_on_node(folder: Path, part: Found) -> bool:
     """Whether a corosync.conf is filed under the name of one of its nodes."""
     names = {name.lower().partition(".")[0] for name in part.path.relative_to(folder).parts[:1]}
     is_named = any(node.partition(".")[0] in names for node in part.nodes)
-    return part.family == "corosync" and (
-        is_named or any(is_node_folder(name, part.path) for name in names)
-    )
+    are_machines = (is_node_folder(name, part.path) for name in names)
+    return part.family == "corosync" and (is_named or any(are_machines))
 
 
 def _unless_continued(part: Found, neighbours: Sequence[Found]) -> Found:

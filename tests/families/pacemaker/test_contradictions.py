@@ -176,8 +176,8 @@ def test_the_settings_of_sbd_count_only_if_they_are_whole(load, command, output,
 
 def test_the_files_of_sbd_from_two_nodes_must_agree(load):
     assert not why_not_proved(load(WAITING, SBD, f"{SBD}SBD_OPTS=\n"))
-    with pytest.raises(InputError, match="a different SBD_DEVICE"):
-        load(WAITING, SBD, f"{SBD}SBD_DEVICE=/dev/sdb\n")
+    loaded = load(WAITING, SBD, f"{SBD}SBD_DEVICE=/dev/sdb\n")
+    assert "members-conflict" in {note.id for note in loaded.notes}
 
 
 ATTRIBUTES = "Node Attributes:\n" + "".join(

@@ -8,15 +8,13 @@ from quorate.families.kit.health.forms import SHOWS_SERVICES
 from quorate.families.kit.health.recognition import plain_lines
 from quorate.families.kit.health.symptoms import service_states
 
-_DAEMON = re.compile(
-    "etcd|patroni|redis|valkey|sentinel|consul|zookeeper|kubelet|docker|k[03]s|rke2|^$"
-)
+_DAEMON = "etcd|patroni|redis|valkey|sentinel|consul|zookeeper|kubelet|docker|k[03]s|rke2|^$"
 """Any other unit may be inactive, as that of PostgreSQL is if Patroni starts the server."""
 _LOGGED = re.compile(r"\S.{0,40}? \d\d:\d\d:\d\d \S++ (?!systemd\[1\]: Start)\S+\[\d++\]:")
 _KNOWN_LINE = re.compile(
     r"(?:Loaded|Drop-In|Active|Invocation|TriggeredBy|Docs|Process|Main PID|IP|IO|Tasks"
     r"|Memory|CPU|CGroup|Hint|Notice): |(?:[^\s#] )?\S+\.(?:service|target)\b|Unit \S++ could not"
-    r'|Status: "(?:Ready|[Rr]unning|MASTER <-> REPLICA sync: (?:Finished with success|Partial))'
+    r'|Status: "(?:Ready|[Rr]unning|\w++ <-> REPLICA sync: (?:Finished with success|Partial))'
     r"|[├└│|`]|https?://\S++$|man:|lines \d|Warning: (?:[Jj]ournal|some journal)"
     r"|# (?:sudo )?systemctl status [^;&]++$|\S.{0,40}? \d\d:\d\d:\d\d \S++ \S+\[\d++\]:"
 )
@@ -32,7 +30,7 @@ def check_units(reading: Reading) -> None:
         lines = plain_lines(text.text)
         for unit, state, offset in service_states(text.command.partition(" |")[0], lines):
             has_exited = offset is not None and "(exited)" in lines[offset]
-            daemon = _DAEMON.search(unit)
+            daemon = re.search(_DAEMON, unit)
             is_running = state == "active" and not has_exited
             if not is_running and (daemon or state not in {"active", "inactive"}):
                 place = Place(text.source, text.command_line if offset is None else offset + 1)
@@ -45,8 +43,8 @@ def check_units(reading: Reading) -> None:
         if any(map(_LOGGED.match, lines.values())):
             reading.condition(SURVIVAL, "the log in systemctl status shows no lasting fault")
         for offset, line in lines.items():
-            if re.match("Loaded: (?!loaded)", line) and _DAEMON.search(lines.get(offset - 1, line)):
+            if re.match("Loaded: [^l]", line) and re.search(_DAEMON, lines.get(offset - 1, line)):
                 problem = "systemd cannot start this service again; unmask or repair its unit"
                 reading.unhealthy(Place(text.source, offset + 1), problem)
-        if any(map(_DAEMON.search, re.findall(r"/([\w@-]++)\.service; disabled", text.text))):
+        if re.search(rf"(?:{_DAEMON})[\w@-]{{,200}}+\.service; disabled", text.text):
             reading.condition(SURVIVAL, "the disabled services are started after each reboot")

@@ -162,9 +162,7 @@ SETTINGS = SettingsTable[Claims](
         # A replica that evicts keys diverges, and a long delay holds up its full resync (R10).
         Entry("replica-ignore-maxmemory", Touches(DATA, ("yes",))),
         Entry("repl-diskless-sync-delay", Touches(SURVIVAL, harmless_form=r"(?!\d{3,}$).*")),
-        Entry(
-            "maxmemory-clients", Touches(SURVIVAL, harmless_form=r"(?![1-9](\d{,5}|\d{,2}k)b?$).*")
-        ),
+        Entry("maxmemory-clients", Touches(SURVIVAL, (), r"(?![1-9](\d{,5}|\d{,2}k)b?$).*")),
         Entry(within("sentinel", "config-epoch leader-epoch current-epoch"), Modelled("R10", TEXT)),
         Entry("cluster-enabled", Touches(WRITES, ("no",))),
         # In this mode, a master neither expires nor evicts keys, so it may run out of memory.

@@ -252,7 +252,7 @@ class Texts:
             links=min(len(node.addresses) for node in cluster.nodes) if self.confs else 0,
             votes={node.id: node.votes for node in numbered},
             addresses={node.id: node.addresses for node in numbered},
-            config_version="".join(self._numbers("config_version")[-1:]),
+            config_versions=self._numbers("config_version")[-1:],
         )
         symptoms = [s for output in self.health for s in output.symptoms(configured)]
         symptoms += (s for one in self.interfaces for s in one.symptoms(cluster, self.addresses))
@@ -305,12 +305,7 @@ class Texts:
             raise InputError(reason, shown(first))
         for status in compared:
             notes += differences(status, cluster)
-            versions = self._numbers("config_version")
-            if (
-                versions
-                and status.config_version.isdecimal()
-                and status.config_version not in versions
-            ):
+            if (own := status.config_version) and {*self._numbers("config_version")} - {own}:
                 text = "Config Version differs from corosync.conf; save both again"
                 place = status.places["Config Version"]
                 notes.append(Note(NoteKind.WARNING, place, text, id="status-differs"))

@@ -131,7 +131,7 @@ def read_status(text: str, source: str) -> Status:
         and fields.get("Quorum", "0").isdecimal(),
         tuple(node.name for node in members if not device_flags[node.id].startswith("A,V,")),
         count("Quorum") if re.fullmatch(r"[0-9]{1,10}", fields.get("Quorum", "")) else 0,
-        fields.get("Config Version", ""),
+        re.sub(r"\D", "", fields.get("Config Version", "")),
     )
 
 

@@ -21,7 +21,7 @@ class Configured:
     links: int = 0
     votes: Mapping[int, int] = field(default_factory=dict)
     addresses: Mapping[int, Collection[str]] = field(default_factory=dict)
-    config_version: str = ""
+    config_versions: Collection[str] = ()
     drbd_resources: Collection[str] = ()
     has_one_drbd_primary: bool = False
     zfs_pools: Collection[str] = ()
@@ -60,7 +60,7 @@ def compare_peers(text: str, cluster: Configured) -> str:
 
 
 def compare_votes(text: str, cluster: Configured) -> str:
-    rows = re.findall(r"(?m)^(?!(?:0x)?0++ )(0x[\da-f]++|[1-9]\d{0,19}) (\d{1,20}) ", text)
+    rows = re.findall(r"(?m)^(?!0x0++ )(0x[\da-f]++|[1-9]\d{0,19}) (\d{1,20}) ", text)
     votes = {int(node, 0): int(count) for node, count in rows}
     if len(votes) < cluster.nodes:
         return _NODE
@@ -79,10 +79,8 @@ def compare_joined_members(text: str, cluster: Configured) -> str:
         with suppress(ValueError):  # A host name may stand for any address.
             if addresses and {*map(ip_address, shown)} - {*map(ip_address, addresses)}:
                 return "a node's address differs from corosync.conf"
-    versions = _distinct(r"config_version \S++ = (\d++)", text)
-    if cluster.config_version and versions - {cluster.config_version}:
-        return "a node's config_version differs from corosync.conf"
-    return "the nodes run different versions of corosync.conf" if len(versions) > 1 else ""
+    versions = _distinct(r"config_version \S++ = (\d++)", text) | {*cluster.config_versions}
+    return "corosync.conf exists in different versions" if len(versions) > 1 else ""
 
 
 def compare_watchdog_aliases(text: str, _: Configured) -> str:

@@ -240,17 +240,15 @@ AGENT_PARAMETERS: Table = SettingsTable(
             Harmless("it says how the device finds a machine, which is assumed to work"),
         ),
         Entry(
-            "amttool_path corosync_cmap_path gcloud_path gnutlscli_path ipmitool "
-            "openstack_path powerman_path sg_turs_path "
+            "amttool_path corosync_cmap_path gcloud_path gnutlscli_path ipmitool openstack_path "
             "snmpget_path snmpset_path snmpwalk_path ssh_path store_path sudo_path telnet_path "
-            "upsc upscmd vboxmanage_path vgs_path",
+            "powerman_path sg_turs_path upsc upscmd vboxmanage_path vgs_path",
             Harmless("it says where a program or the agent's own files are"),
         ),
         Entry(
             "timeout disable_timeout ipmitool_timeout "
             "apitimeout connect_timeout read_timeout operation_timeout stop_timeout errortimeout "
-            "warntimeout retries retry_on retrysleep connect_retries read_retries "
-            "timeout_bypass",
+            "warntimeout retries retry_on retrysleep connect_retries read_retries timeout_bypass",
             Harmless("it limits how long the agent waits for a device, which is assumed to work"),
         ),
         Entry(

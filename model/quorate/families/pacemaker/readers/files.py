@@ -155,9 +155,7 @@ def _copies(folder: Path, configurations: Sequence[Path]) -> list[Path]:
     for place in ("", "sysconfig/", "etc/sysconfig/", "etc/default/"):
         for path in sorted(folder.glob(f"*/{place}sbd")):
             node = path.relative_to(folder).parts[0]
-            if path.is_file() and any(
-                is_node_folder(node, own) for own in (*configurations, *copies)
-            ):
+            if path.is_file() and any(is_node_folder(node, p) for p in (*configurations, *copies)):
                 copies.append(path)
     return copies
 

@@ -171,11 +171,8 @@ def _check_sizes(reading: Reading, server: Server) -> None:
         reading.condition(SURVIVAL, "every host has enough huge pages", is_prescribed=True)
     reserved = server.parameter("superuser_reserved_connections")
     further = server.parameter("reserved_connections")
-    counts = (
-        reserved.text or "3",
-        further.text or "0",
-        server.parameter("max_connections").text or "100",
-    )
+    limit = server.parameter("max_connections")
+    counts = reserved.text or "3", further.text or "0", limit.text or "100"
     are_known = (reserved or further) and all(re.fullmatch("[0-9]{1,9}", n) for n in counts)
     if are_known and int(counts[0]) + int(counts[1]) >= int(counts[2]):
         reason = "PostgreSQL does not start unless max_connections exceeds the reserved connections"
