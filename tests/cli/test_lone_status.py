@@ -1,6 +1,7 @@
 """A status without its configuration gets an answer, and no claim about unseen settings."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -16,6 +17,7 @@ from tests.families.lone_statuses import (
     HEALTHY,
     PARTIAL,
     PCS,
+    UNCLEAR,
     VOTES,
     session,
 )
@@ -78,6 +80,82 @@ def test_a_file_a_folder_and_a_pipe_begin_with_the_state(case):
 def test_the_commands_of_a_session_complete_each_other(name, state, margin):
     snapshot = shown_by(session(name))
     assert (snapshot.state, snapshot.margin) == (state, margin)
+
+
+def output_of(command):
+    return next(case.pasted for case in CASES if command in case.command)
+
+
+@pytest.mark.parametrize(
+    ("command", "old", "new"),
+    [
+        ("pcs status", "DC: a", "DC: b"),
+        ("quorumtool", "0x0000000", "0x0000001"),
+        ("ha-manager", "master a", "master b"),
+        ("patronictl list", "h1", "h4"),
+        ("sentinel master", "192.0.2.1", "192.0.2.2"),
+        ("26379 info", "192.0.2.1", "192.0.2.2"),
+    ],
+)
+def test_outputs_that_disagree_may_be_a_split_brain(command, old, new):
+    text = output_of(command)
+    assert shown_by(text + text).state == shown_by(text).state
+    snapshot = shown_by(text + text.replace(old, new))
+    assert (snapshot.state, snapshot.margin) == (UNCLEAR, None)
+    assert "split brain" in snapshot.text
+
+
+@pytest.mark.parametrize(
+    ("command", "pattern", "new", "expected"),
+    [
+        ("pcs status", r"(?s)  \* mount.*", "", "may omit stopped resources"),
+        ("pcs status", r"Started .|\w+omoted", "Stopped", "down: no service is running"),
+        ("pvecm status", r"(?s)\n.*", "\nCannot initialize CMAP service", "other nodes may be"),
+        ("patronictl list", r"\| h\d.*\n", "", "is down"),
+        ("patronictl list", r"Replica \| streaming", "Leader | running", "split brain"),
+        ("list -f json", '"TL"', '"Tags": {"nofailover": true}, "TL"', "no replica can take"),
+        ("list -f json", '"TL"', '"Tags": {"failover_priority": 0}, "TL"', "no replica can take"),
+        ("endpoint health", r"\.3:2379", ".2:4001", "may belong to one member"),
+        ("endpoint status", r"http://192.0.2.[23].*\n", "", "shows no leader"),
+    ],
+)
+def test_a_limitation_is_named_and_leaves_no_margin(command, pattern, new, expected):
+    text = shown_by(re.sub(pattern, new, output_of(command))).text
+    assert expected in text
+    assert "afford" not in text
+
+
+@pytest.mark.parametrize(
+    ("field", "state"), [("slave-priority", DEGRADED), ("master-host", UNCLEAR)]
+)
+def test_votes_are_no_margin_without_a_replica_to_promote(field, state):
+    snapshot = shown_by(re.sub(rf"{field}\n.*", f"{field}\n0", session("valkey-9.1")))
+    assert (snapshot.state, snapshot.margin) == (state, None)
+
+
+@pytest.mark.parametrize(("command", "margin"), [("ha-manager", None), ("quorumtool", 0)])
+def test_ceph_does_not_lend_its_margin(command, margin):
+    assert shown_by(output_of(command) + output_of("ceph")).margin == margin
+
+
+def test_an_offline_remote_node_is_missing():
+    assert shown_by(PCS.text.replace("[ a b ]", "[ a b ]\nRemoteOFFLINE: [ c ]")).missing == ["c"]
+
+
+def test_a_report_cites_no_unseen_setting():
+    for text in (
+        output_of("patronictl list"),
+        VOTES.pasted,
+        VOTES.pasted + output_of("quorumtool").replace("0x0", "0x1"),
+    ):
+        report = quorate("check", saved(text)).stdout
+        assert "a status without its configuration" in report
+        assert not re.search("asynchronous|based on corosync.conf|cover the configuration", report)
+
+
+def test_a_pipe_gets_the_verdict_of_a_file():
+    text = output_of("quorumtool")
+    assert [quorate("check", path, stdin=text).returncode for path in (saved(text), "-")] == [1, 1]
 
 
 def test_a_minority_does_not_bring_the_cluster_down():

@@ -36,6 +36,7 @@ _DATABASE_EDITS = {
     ('"health":true', '"health":false'): DEGRADED,
     ("streaming", "stopped  "): DEGRADED,
     ("Leader  |", "Replica |"): DOWN,
+    ("20 kB", "2.1 GB"): DEGRADED,
     ("state=online", "state=wait_bgsave"): DEGRADED,
     ("link_status:up", "link_status:down"): DEGRADED,
     ("status=ok", "status=sdown"): DEGRADED,
@@ -74,7 +75,13 @@ PCS = Case(
         ("Started b", "Starting b"): UNCLEAR,
         ("Started b", "Started [ a b ]"): UNCLEAR,
         ("Unpromoted:", "Stopped:"): UNCLEAR,
-        ("Promoted:", "Unpromoted:"): UNCLEAR,
+        ("Promoted:", "Unpromoted:"): DOWN,
+        ("Unpromoted:", "Promoted:"): UNCLEAR,
+        ("Promoted: [ a ]\n    * Unpromoted: [", "Stopped: [ a"): DEGRADED,
+        ("Started a", "Stopped (disabled)"): DEGRADED,
+        ("data-data-status  \t: STREAMING|SYNC", "#health-disk : red"): DEGRADED,
+        ("data-data-status  \t: STREAMING|SYNC", "#health-disk : green"): HEALTHY,
+        ("data-data-status  \t: STREAMING|SYNC", "master-data : -INFINITY"): UNCLEAR,
         ("2 nodes", "3 nodes"): PARTIAL,
         ("Full List of", "Active"): PARTIAL,
     },
@@ -125,10 +132,16 @@ CASES = [
     Case("corosync-qdevice-tool -s", health_outputs.QDEVICE, PARTIAL),
     Case(
         "ceph -s",
-        health_outputs.CEPH.replace("daemons", "daemons, quorum a,b,c (age 2h)"),
+        health_outputs.CEPH.replace(
+            "daemons", "daemons, quorum a,b,c (age 2h)\npgs: 9 active+clean"
+        ),
         HEALTHY,
         1,
-        {("OK", "WARN"): DEGRADED},
+        {
+            ("OK", "WARN"): DEGRADED,
+            ("clean", "clean+inconsistent"): DEGRADED,
+            ("pgs", "io"): PARTIAL,
+        },
     ),
     Case(
         "Get-ClusterNode",

@@ -160,10 +160,11 @@ def _with_snapshot(loaded: Loaded[Any]) -> Loaded[Any]:
 
 
 def _without_guesses(loaded: Loaded[Any]) -> Loaded[Any]:
-    """Drop the model of a Pacemaker status that shows no votes, since every setting is a guess."""
+    """Drop the model of statuses that disagree, or of a Pacemaker status that shows no votes."""
     is_guessed = loaded.family.name == "pacemaker" and not loaded.config.has_corosync_conf
     # A single node fails whatever its settings are.
     is_guessed = is_guessed and len(loaded.config.names) > 1
+    is_guessed |= any(note.id == "status-differs" for note in loaded.notes)
     if loaded.snapshot and is_guessed and not (loaded.supplement or loaded.listed_as):
         return status_only(loaded.snapshot, loaded.source)
     return loaded

@@ -132,6 +132,9 @@ def read_inputs(
         return sum(_all_of(partial(read_group, *group) for group in groups), Inputs([]))
     except InputError:
         if not (supplement or settings) and (snapshot := snapshot_of(paths, is_refused=True)):
+            if snapshot.product == "corosync" and [*map(str, paths)] == ["-"]:
+                with suppress(InputError):  # Its recogniser does not look into a pipe.
+                    return Inputs([families()["corosync"].read(Path("-"), None)])
             raise StatusOnlyError(snapshot, Place.of(Path(paths[0]))) from None
         raise
 

@@ -46,6 +46,12 @@ class Snapshot:
     missing: list[str] = field(default_factory=list)
     spare_votes: int | None = None
     """The votes above quorum, if the status shows both numbers."""
+    views: dict[str, object] = field(default_factory=dict)
+
+    def add_view(self, subject: str, value: object) -> None:
+        """Record something that all nodes must agree on, such as the leader."""
+        if self.views.setdefault(subject, value) != value:
+            self.doubts.append(f"the outputs disagree about {subject}, which may be a split brain")
 
     def add_fault(self, names: Iterable[str], state: str, *, are_missing: bool = False) -> None:
         """Record that some members or resources, if there are any, are in a faulty state."""
@@ -131,9 +137,14 @@ def combined(parts: Sequence[Snapshot]) -> Snapshot:
         whole.faults += part.faults
         whole.doubts += part.doubts
         whole.missing += part.missing
+        for subject, value in part.views.items():
+            whole.add_view(subject, value)
         whole.omissions += [] if whole.product in working else part.omissions
     # What works in one output may contradict the faults in another.
     agreeing = (part for part in parts if part.outages or part.faults or not whole.faults)
     facts = [fact for part in agreeing for fact in part.facts]
-    margins = (part.margin for part in parts if part.margin is not None)
+    margins = [part.margin for part in parts if part.margin is not None]
+    # Ceph's monitors can lower the margin of the cluster that uses them, but cannot establish it.
+    if all(part.margin is None or part.product == "Ceph" != whole.product for part in parts):
+        margins = []
     return replace(whole, facts=facts, spare_votes=min(margins, default=None))

@@ -31,6 +31,11 @@ class _StatusOnly(Family[Any]):
 STATUS_ONLY: Family[Any] = _StatusOnly()  # type: ignore[abstract]
 
 
+def description_of(loaded: Loaded[Any]) -> str:
+    """Describe an input. The model of a status has assumed settings, which are not facts."""
+    return (STATUS_ONLY if loaded.snapshot else loaded.family).describe(loaded.config)
+
+
 def status_only(snapshot: Snapshot, source: str) -> Loaded[Any]:
     name = PurePath(source).name or "cluster"
     return Loaded(STATUS_ONLY, _Unseen(name), source, snapshot=snapshot)

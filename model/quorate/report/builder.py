@@ -19,7 +19,7 @@ from quorate.checker.qualifiers import Qualifier
 from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code
 from quorate.checker.single_faults import fault_in, restricted
-from quorate.checker.status_only import STATUS_ONLY
+from quorate.checker.status_only import STATUS_ONLY, description_of
 from quorate.errors import NOT_AS_EXPECTED, STANDARD_INPUT, UNDECIDED, Place
 from quorate.report.boundary import OUT_OF_SCOPE, unread_files
 from quorate.report.excerpts import Vocabulary
@@ -86,7 +86,7 @@ class ReportBuilder:
         family, config = self.loaded.family, self.loaded.config
         report = Report(
             name=str(config.name),
-            description=escaped(family.describe(config)),
+            description=escaped(description_of(self.loaded)),
             place=self._file,
             exit_code=check_exit_code(self.loaded, self.results, self.estimate),
             listed_as=self.loaded.listed_as,
@@ -232,6 +232,9 @@ class ReportBuilder:
                 results = [result for finding in repeats for result in finding.results]
                 found = [finding for finding in found if finding not in repeats]
                 found.append(self._finding(mark, text, results, note))
+        if self.complete and self.loaded.snapshot and self.loaded.snapshot.omissions:
+            # These would be the limits of assumed settings.
+            found = [finding for finding in found if finding.mark is not Mark.LIMIT]
         # A warning about a line in the user's files comes before the trade-offs of the design.
         return sorted(found, key=lambda f: (f.mark.rank, f.mark is Mark.WARNING and not f.note))
 

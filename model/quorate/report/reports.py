@@ -24,6 +24,7 @@ from quorate.checker.results import (
     place_json,
 )
 from quorate.checker.shared_causes import SharedCauses
+from quorate.checker.status_only import description_of
 from quorate.errors import NOT_USABLE, InputError, Place, worst_exit_code
 from quorate.report.builder import ReportBuilder, check_exit_code
 from quorate.report.coverage import Gap, coverage_exit_code, coverage_reports
@@ -94,7 +95,7 @@ class Checked:
 
     @property
     def description(self) -> str:
-        return escaped(self.loaded.family.describe(self.loaded.config))
+        return escaped(description_of(self.loaded))
 
     @property
     def notes(self) -> list[Note]:

@@ -49,7 +49,7 @@ def as_sentence(clause: str) -> str:
 def state_sentences(loaded: Loaded[Any]) -> Iterator[str]:
     """Describe how the cluster was when it was exported."""
     now = [escaped(note.text) for note in _of(loaded, NoteKind.NOW)]
-    if now:
+    if now and not loaded.snapshot:
         listed = "; ".join(now)
         yield f"Now: {listed}. The checks cover the configuration, not the current state."
 

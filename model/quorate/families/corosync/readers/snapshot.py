@@ -14,14 +14,17 @@ from quorate.text import number_of
 
 NO_QUORUM = "this partition has no quorum"
 
+_CLEAN = r"active\+clean(?:\+(?:scrubbing|deep|snaptrim\w*+))*+$"
 _CEPH_LINE = re.compile(
-    r"(?:cluster|id|health|services|mon|mgr|mds|osd|rgw|data|volumes|pools|objects|usage|pgs|io"
-    r"|client):.*|\d++ active\+clean\S*+"
+    r"(?:cluster|id|health|services|mon|mgr|mds|osd|rgw|data|volumes|pools|objects|usage|io"
+    rf"|client):.*|(?:pgs: )?\d++ {_CLEAN}"
 )
-_OUTAGES = {
-    r"Could not initialize corosync|Cannot initialize (?:CMAP|QUORUM)": "corosync does not answer",
-    r'<current_dc .*with_quorum="false"|.* partition WITHOUT quorum': NO_QUORUM,
+_CEPH_FAULTS = {
+    rf"(?:pgs: )?\d++ (?!{_CLEAN})[a-z_+]++$": "some placement groups are not healthy",
+    r"mgr: no daemons": "no Ceph manager is active",
 }
+_NOT_RUNNING = r"Could not initialize corosync|Cannot initialize (?:CMAP|QUORUM)"
+_OUTAGES = {r'<current_dc .*with_quorum="false"|.* partition WITHOUT quorum': NO_QUORUM}
 _FAULTS = {
     r"node(?:id)?:? ?(\d++): (?:disconnected|.*connected:0)": r"a link to node \1 is down",
     r"status = (?:.*FAULTY|[n23]*+1[n\d]*+$)|LINK: .* enabled mtu": "a link is down",
@@ -56,6 +59,8 @@ def snapshot_of(output: Output, source: str) -> Snapshot:
     votes += (status.device_votes or 0) if status.device_is_voting else 0
     if not status.is_quorate:
         snapshot.outages.append(NO_QUORUM)
+    else:
+        snapshot.add_view("which nodes have quorum", {node.id for node in status.members})
     if votes < status.expected:
         snapshot.faults.append(f"it lacks {status.expected - votes} of {status.expected} votes")
     notes = quorum_status.state_notes(status)
@@ -77,6 +82,8 @@ def snapshot_of(output: Output, source: str) -> Snapshot:
 def health_snapshot(health: HealthOutput, product: str, family: str) -> Snapshot:
     """Judge an output that has a healthy form instead of a reader."""
     snapshot, plain = Snapshot(product, family), plain_text(health.output.text)
+    if _matches(_NOT_RUNNING, plain):
+        return not_running(snapshot, "corosync")
     for symptom in health.symptoms(Configured()):
         snapshot.outages += _clauses(_OUTAGES, plain)
         snapshot.faults += _clauses(_FAULTS, plain)
@@ -95,9 +102,16 @@ def health_snapshot(health: HealthOutput, product: str, family: str) -> Snapshot
         snapshot.facts.append(f"Ceph's quorum has {voting} of {number_of(total, 'monitor')}")
         snapshot.spare_votes = voting - (total // 2 + 1)
         is_understood = all(map(_CEPH_LINE.fullmatch, plain.split("\n")))
-        if snapshot.faults or (voting == total and is_understood):
+        snapshot.faults += _clauses(_CEPH_FAULTS, plain)
+        if snapshot.faults or (voting == total and is_understood and "\npgs: " in plain):
             return snapshot
     snapshot.omissions.append("this output covers only a part of the cluster's state")
+    return snapshot
+
+
+def not_running(snapshot: Snapshot, daemon: str) -> Snapshot:
+    snapshot.faults.append(f"{daemon} does not answer on this node")
+    snapshot.omissions.append("the other nodes may be running")
     return snapshot
 
 

@@ -188,8 +188,8 @@ def _hidden(status: Status) -> Iterator[tuple[str, str]]:
     count, votes = len(status.members), status.device_votes
     present = sum(node.votes for node in status.members)
     if (missing := status.expected - present - (votes or 0)) > 0:
-        what = f"{number_of(missing, 'expected vote')} of nodes or a QDevice that this output"
-        yield "Expected votes", f"quorate does not know the owners of {what} does not list"
+        what = number_of(missing, "missing vote")
+        yield "Expected votes", f"this output does not name the nodes or QDevice with the {what}"
     elif votes is not None or "Qdevice" in status.flags:
         is_usual = (votes == 1 and count % 2 == 0) or (votes == count - 1 and count > 2)
         if status.master_wins or not is_usual or any(n.votes != 1 for n in status.members):

@@ -6,10 +6,11 @@ from pathlib import Path
 
 from quorate.checker.snapshot import Snapshot, clause, margin_clause
 from quorate.families.deployment.snapshot import StatusReading
-from quorate.families.etcd.readers.health import read_health
+from quorate.families.etcd.readers.health import check_quota, read_health
 from quorate.families.etcd.readers.outputs import Listed, member_list
 from quorate.families.etcd.readers.reports import Report, read_reports
 from quorate.families.etcd.recognition import EtcdFiles
+from quorate.families.kit.machines import host_of
 from quorate.text import number_of
 
 _ASKS_ALL = re.compile(r"(?!.*2> ?[^&]).* --cluster(?:=true)?(?: .*)?")
@@ -29,10 +30,15 @@ def add_etcd(reading: StatusReading) -> None:
     listed = {one.id: one for text in reading.take("member list") for one in member_list(text)}
     members = [*listed.values()] or _endpoints(reports)
     health = read_health(reading, reports, members)
+    may_all_vote = not snapshot.faults  # A member that lags or dissents is no spare vote.
+    for report in reports:
+        check_quota(reading, report, None)
     voters = [member for member in members if not member.is_learner]
     running = [member.name for member, report in health.items() if report.is_running]
     failed = [member.name for member, report in health.items() if not report.is_running]
     is_complete = len(health) == len(voters) > 0 and bool(listed or asks_all)
+    if asks_all and {report["IS LEADER"] for report in reports} - {""} == {"false"}:
+        snapshot.doubts.append("etcdctl endpoint status shows no leader")
     if reports and not any(report.is_running for report in reports):
         failed = [report["ENDPOINT"] for report in reports]
         if any("no leader" in report.error for report in reports):
@@ -51,9 +57,11 @@ def add_etcd(reading: StatusReading) -> None:
     elif not is_complete:
         snapshot.omissions.append("the output may cover only some of the etcd members")
     elif listed or all(member.is_learner is not None for member in members):
-        snapshot.spare_votes = spare_votes
+        snapshot.spare_votes = spare_votes if may_all_vote else None
+    elif len({host_of(member.name) for member in members}) < len(members):
+        snapshot.facts.append("endpoints on the same host may belong to one member")
     elif spare_votes >= 0 and not reading.unmodelled:
-        snapshot.facts.append(f"{margin_clause(spare_votes)} if no member is a learner")
+        snapshot.facts.append(f"{margin_clause(spare_votes)} if each URL is a separate voter")
 
 
 def _endpoints(reports: Sequence[Report]) -> list[Listed]:

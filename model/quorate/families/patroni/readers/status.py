@@ -60,6 +60,12 @@ class Row:
     def is_standby(self) -> bool:
         return self.role in {"Sync Standby", "Quorum Standby"}
 
+    @property
+    def may_lead(self) -> bool:
+        if self.tags["nofailover"]:
+            return not self.tags["nofailover"].data
+        return not re.fullmatch(r"0|-\d+", self.tags["failover_priority"].text)
+
 
 @dataclass(frozen=True)
 class Status:
@@ -69,7 +75,8 @@ class Status:
     place: Place
 
 
-def read_status(reading: Reading, file: Text) -> Status:
+def read_status(reading: Reading, file: Text, *, is_for_model: bool = True) -> Status:
+    """Parse one list. A model can only start from one with members and at most one leader."""
     check_units(reading)
     rows, scopes = [], set(re.findall(r"[Cc]luster: (\S+)", file.text))
     entries = [*_entries(file)]
@@ -96,7 +103,8 @@ def read_status(reading: Reading, file: Text) -> Status:
             Row(name, address, role, runs, min(lags, default=0), _tags(row["Tags"]), row.place)
         )
     leaders = [row for row in rows if row.role == "Leader"]
-    if not rows or leaders[1:] or len(scopes) > 1 or len({row.name for row in rows}) < len(rows):
+    is_unusable = is_for_model and (not rows or leaders[1:])
+    if is_unusable or len(scopes) > 1 or len({row.name for row in rows}) < len(rows):
         raise InputError(
             "this output does not list exactly one cluster; save patronictl list again", file.source
         )

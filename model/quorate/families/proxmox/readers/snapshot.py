@@ -23,6 +23,9 @@ def snapshot_of(output: Output, source: str) -> Snapshot:
         snapshot.doubts.append("the status does not show quorum")
     elif status.services and not status.has_manager:
         snapshot.faults.append("no HA manager is active and armed")
+    if "quorum OK" in file.text:
+        for manager in re.findall(r"master (\S++) \(active", file.text):
+            snapshot.add_view("the HA manager", manager)
     silent = [node for node, works in status.agents.items() if not works]
     snapshot.add_fault(silent, "without a working HA agent (LRM)", are_missing=True)
     snapshot.add_fault(sorted(status.maintenance), "in maintenance")
