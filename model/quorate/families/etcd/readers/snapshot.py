@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from quorate.checker.snapshot import Snapshot, clause, margin_clause
+from quorate.errors import InputError
 from quorate.families.deployment.snapshot import StatusReading
 from quorate.families.etcd.readers.health import check_quota, read_health
 from quorate.families.etcd.readers.outputs import Listed, member_list
@@ -27,7 +28,10 @@ def add_etcd(reading: StatusReading) -> None:
     snapshot = reading.snapshot
     asks_all = any(_ASKS_ALL.fullmatch(text.command) for text in reading.unread if text.kind)
     reports = read_reports(reading)
-    listed = {one.id: one for text in reading.take("member list") for one in member_list(text)}
+    lists = [{one.id: one for one in member_list(text)} for text in reading.take("member list")]
+    listed = lists[-1] if lists else {}
+    if any(other.keys() != listed.keys() for other in lists):
+        raise InputError("the member lists differ; save them again", reading.place)
     members = [*listed.values()] or _endpoints(reports)
     health = read_health(reading, reports, members)
     may_all_vote = not snapshot.faults  # A member that lags or dissents is no spare vote.
