@@ -12,17 +12,21 @@ from quorate.report.text.summary import cluster_lines
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
-OTHERS = {"haproxy.cfg": "backend db\n  option httpchk\n", "README.md": "Our cluster.\n"}
+OTHERS = {
+    "haproxy.cfg": "backend db\n  option httpchk\n",
+    "chrony.conf": "rtcsync\n",
+    "README.md": "Our cluster.\n",
+}
 
 
 @pytest.mark.parametrize("name", cluster_examples())
-def test_exactly_the_unread_file_is_named(tmp_path, name):
+def test_exactly_the_unread_files_are_named(tmp_path, name):
     example = cluster_examples()[name]
     path = written(tmp_path, files_of(example, example.file_name)) / example.file_name
     folder = written(path if path.is_dir() else path.parent, OTHERS)
     for argument in {path, folder}:
         [loaded] = read_inputs([argument]).loaded
-        assert unread_files(loaded) == ["haproxy.cfg"]
+        assert unread_files(loaded) == ["chrony.conf", "haproxy.cfg"]
 
 
 def test_a_repository_states_the_boundary_once(tmp_path):

@@ -44,12 +44,22 @@ TOOLS = re.compile(
     r"vip-manager|\bconfd\b|pgadmin|adminer|redis-?insight|redis-commander|etcdkeeper|portainer"
 )
 """Matches the names of monitoring tools, proxies and user interfaces."""
+_HOST_PROGRAMS = re.compile(
+    "chrony|ntp|timesyncd|sysctl|limits|logrotate|rsyslog|journald|resolv|pgbackrest|barman|httpd"
+)
 _LOOKED_AT = 16 * 1024 * 1024
 """A database may be the last object in the longest Kubernetes manifest that can be read."""
 
 
 def is_unrelated_name(name: str) -> bool:
     return bool(_UNRELATED_NAME.fullmatch(name.lower()))
+
+
+def is_named_after_other_program(path: Path) -> bool:
+    """Whether the file is called like the settings of a program that takes no part in failover."""
+    program = path.name.lower().partition(".")[0]
+    is_known = TOOLS.fullmatch(program) or _HOST_PROGRAMS.fullmatch(program)
+    return bool(is_known) and path.suffix in {".cfg", ".conf", ".ini", ".yml", ".yaml", ".json"}
 
 
 def has_cluster_word(path: Path | str) -> bool:

@@ -27,7 +27,7 @@ from quorate.report.findings import Finding, Report, tally
 from quorate.report.text import specs
 from quorate.report.text.notes import as_sentence, state_sentences, supplement_lines
 from quorate.report.text.results import FEW, Folded, is_shown_by, some
-from quorate.text import capital, enumerated, escaped
+from quorate.text import LISTED, abridged, capital, enumerated, escaped
 
 _ANY_SETTINGS_FILE = "a settings file (--with)"
 """Stands for the file's name in the remedies of a family, which does not know the input's paths."""
@@ -194,7 +194,7 @@ class ReportBuilder:
         if self.loaded.family is not CLAIM_FILES:
             yield OUT_OF_SCOPE
             if unread := unread_files(self.loaded):
-                yield escaped(f"Not read: {some(unread)}.")
+                yield escaped(f"Not read: {enumerated(abridged(unread, 2 * LISTED))}.")
 
     def _conditions(self) -> dict[str, str]:
         proofs = (result for result in self._counted if not self._is_void(result))

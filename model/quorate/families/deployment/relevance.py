@@ -5,7 +5,7 @@ import re
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from quorate.checker.candidates import TOOLS
+from quorate.checker.candidates import TOOLS, is_named_after_other_program
 from quorate.checker.files import beginning, first_bytes, once_per_text
 from quorate.families.deployment.recognition import MOST_BYTES, text_of
 from quorate.families.kit.empty_files import is_failed_output
@@ -118,12 +118,12 @@ def is_inert(path: Path) -> bool:
 
 
 def configures_other_program(path: Path) -> bool:
-    """Whether the file has the settings of a proxy or a monitoring tool."""
+    """Whether the file has the settings of a proxy, a monitoring tool or the like."""
     name = path.name.lower()
     if _CLIENT.search(text_of(path)) and CHANGES_SETTINGS.search(text_of(path)):
         return False
-    if TOOLS.fullmatch(name.partition(".")[0]):
-        return path.suffix in {".cfg", ".conf", ".ini", ".yml", ".yaml", ".json"}
+    if is_named_after_other_program(path):
+        return True
     return bool(_PROXY_FILE.fullmatch(name) and _PROXY_TEXT.search(text_of(path)))
 
 
