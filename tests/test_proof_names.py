@@ -44,6 +44,7 @@ WORDS = [
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "index", "word"), one_in(60, WORDS))
+@pytest.mark.sampled
 def test_a_misspelt_word_drops_nothing_silently(name, index, word):
     file = PROOFS / name
     before, tree = original(file), ast.parse(file.read_bytes())

@@ -88,6 +88,7 @@ def answers(results):
         (False, "sometimes", "q.enabled(self.forget, node)", "REACHED"),
     ],
 )
+@pytest.mark.sampled
 def test_liveness_options_keep_the_safety_proof(check, each, kind, live, verdict):
     found = answers(check(FLAGS.format(each=each, kind=kind, live=live)))
     assert found["safe"] == "PROVED for any number of Node"
@@ -127,6 +128,7 @@ def test_no_counterexample_is_shorter_than_an_empty_one(check, goal):
 
 
 @pytest.mark.parametrize("size", [8, 20])
+@pytest.mark.sampled
 def test_a_failure_at_a_large_size_is_found_and_replayed(check, tmp_path, size):
     results = check(
         f"""

@@ -135,6 +135,7 @@ def test_every_fault_can_be_accepted_each_with_its_own_reason(tmp_path):
         ("can-run-without-site", "lose-site East"),
     ],
 )
+@pytest.mark.sampled
 def test_roles_that_differ_only_in_their_node_do_not_share_a_proof(check, name, fault):
     roles = role("One", "A") + role("Two", "C") + role("Three", "A")
     report = check(SAFE + roles + entry(fault, name), name)

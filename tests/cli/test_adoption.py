@@ -96,6 +96,7 @@ def test_each_compose_file_is_listed_by_itself():
 
 
 @pytest.mark.parametrize("example", ["etcd-three-zones", "proxmox-pair"])
+@pytest.mark.sampled
 def test_the_new_files_do_not_disturb_a_cluster_at_the_root(example, tmp_path):
     shutil.copytree(add(example, tmp_path / example), ".", dirs_exist_ok=True)
     [before] = read_inputs(["."]).loaded

@@ -41,6 +41,7 @@ def test_every_command_is_listed():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("shell", SHELLS)
+@pytest.mark.sampled
 def test_completion_scripts_name_the_program(shell):
     assert "_QUORATE_COMPLETE" in in_a_process("completion", shell).stdout
 

@@ -90,6 +90,7 @@ class Lock(q.Spec):
 
 
 @pytest.mark.parametrize(("name", "differing"), [("Lock", ["alone (Lock, 2 Node)"]), ("Mutex", [])])
+@pytest.mark.sampled
 def test_a_spec_that_goes_from_proved_to_refuted_is_worse(tmp_path, name, differing):
     good, bad = tmp_path / "good.py", tmp_path / "bad.py"
     good.write_text(LOCK, encoding="utf-8")

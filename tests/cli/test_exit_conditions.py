@@ -36,6 +36,7 @@ def shell(command: str) -> subprocess.CompletedProcess[str]:
 
 @posix_only
 @pytest.mark.parametrize("command", ["schema", "--help", "--version", "check --help", CHECK])
+@pytest.mark.sampled
 def test_a_full_device_is_one_sentence(command: str) -> None:
     run = shell(f"{QUORATE} {command} > /dev/full")
     assert run.returncode == 2
@@ -58,6 +59,7 @@ def test_a_closed_pipe_ends_the_command_without_a_message(command: str) -> None:
     ],
 )
 @pytest.mark.spawn
+@pytest.mark.sampled
 def test_files_are_written_although_the_pipe_is_closed(
     tmp_path: Path, command: str, file: str
 ) -> None:
@@ -77,6 +79,7 @@ def test_a_closed_output_is_refused_before_the_work(command: str) -> None:
 
 @posix_only
 @pytest.mark.parametrize("closed", ["2>&-", "2>/dev/full", "<&-", "<&- 2>&-"])
+@pytest.mark.sampled
 def test_other_streams_are_not_needed(closed: str) -> None:
     run = shell(f"{QUORATE} {CHECK} {closed}")
     assert run.returncode == 0
@@ -91,6 +94,7 @@ def test_a_line_is_not_read_from_a_closed_input() -> None:
 
 
 @pytest.mark.parametrize("encoding", ["cp1252", "ascii", "latin-1:strict"])
+@pytest.mark.sampled
 def test_output_is_utf_8_whatever_the_code_page(tmp_path: Path, encoding: str) -> None:
     file = tmp_path / "rocket.toml"
     file.write_text(
@@ -129,6 +133,7 @@ def test_a_folder_that_cannot_be_written_in_is_found_before_the_work(
 @posix_only
 @pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGHUP", "SIGKILL"])
 @pytest.mark.spawn
+@pytest.mark.sampled
 def test_a_signal_ends_the_work_with_every_process_of_it(tmp_path: Path, name: str) -> None:
     number = signal.Signals[name]
     with subprocess.Popen(

@@ -98,6 +98,7 @@ class Workers(q.Spec):
 
 
 @pytest.mark.parametrize("spec", [TICKET, FLAGS], ids=["procedure", "loop"])
+@pytest.mark.sampled
 def test_a_lock_is_proved_for_any_size(run, spec):
     assert "mutex PROVED for any number of P" in " ".join(run(spec).stdout.split())
 
@@ -150,6 +151,7 @@ def test_an_object_that_only_processes_share_is_reported(run):
         ("self.names", "q.require(name == 'a'); self.last = name", "UNKNOWN"),
     ],
 )
+@pytest.mark.sampled
 def test_a_loop_over_a_set(run, items, body, expected):
     spec = f"""\
 class Visits(q.Spec):

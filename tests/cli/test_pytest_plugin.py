@@ -256,6 +256,7 @@ def test_an_ordinary_project_does_not_import_the_families(collected, pytester):
 
 
 @pytest.mark.parametrize(("nodes", "outcome"), [("A", "failed"), ("AB", "xfailed")])
+@pytest.mark.sampled
 def test_a_property_fails_unless_each_fatal_fault_is_accepted(collected, nodes, outcome):
     entries = (
         f'[[accept]]\nclaim = "survives-crash(1)"\nfault = "crash {node}"\nreason = "we know"\n'

@@ -374,6 +374,7 @@ UNCOMPILED_PROPERTY = """
     [EARLY_EXIT, EARLY_EXIT + UNCOMPILED_PROPERTY],
     ids=["compiled", "partly compiled"],
 )
+@pytest.mark.sampled
 def test_a_step_with_an_error_that_python_never_reaches_still_counts(run, spec):
     assert lines(run(spec, "--timeout", 8))[1] == "agrees REFUTED in 1501 steps"
 

@@ -115,6 +115,7 @@ def test_files_that_only_mention_a_product_are_skipped(clusters):
     ],
     ids=range(8),
 )
+@pytest.mark.sampled
 def test_a_further_deployment_is_reported(tmp_path, folder, files, name, text):
     def reported():
         inputs = read_inputs([tmp_path / folder])

@@ -197,6 +197,7 @@ NEW_FILES = [
 
 
 @pytest.mark.parametrize(("code", "base", "path", "text"), NEW_FILES, ids=range(len(NEW_FILES)))
+@pytest.mark.sampled
 def test_a_new_file_that_acts_on_a_cluster_is_never_the_same(code, base, path, text):
     report = compared(base, {path: text})
     statuses = [cluster.status.value for cluster in report.clusters]

@@ -98,6 +98,7 @@ def test_no_search_breaks_what_is_proved_of_the_real_rules(cluster) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("case", one_in(12, ARGUED), **named)
+@pytest.mark.sampled
 def test_the_engines_agree_with_the_argument(case: ClusterCase) -> None:
     model = case.model
     system, claim = of_states(model.system, case.make_property(model))

@@ -61,6 +61,7 @@ def checked(path):
 
 @pytest.mark.parametrize("name", one_in(18, DEPLOYMENTS))
 @pytest.mark.usefixtures("without_fixes")
+@pytest.mark.sampled
 def test_a_deployment_keeps_its_verdicts(name):
     in_any_wording(lambda: checked(TESTS / "testdata" / name))
 

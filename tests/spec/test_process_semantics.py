@@ -179,6 +179,7 @@ def block(random, depth, jumps=()):
 
 
 @pytest.mark.parametrize("seed", one_in(5, range(20)))
+@pytest.mark.sampled
 def test_random_processes_are_compiled_faithfully(seed):
     check_compiled(f"{block(Random(seed), 2)}\nyield\nself.n = a + b", 60)
 

@@ -204,6 +204,7 @@ TWINS = {
 
 
 @pytest.mark.parametrize("name", TWINS)
+@pytest.mark.sampled
 def test_the_fair_actions_must_reach_the_goal_from_every_waiting_state(tmp_path, name):
     broken, healthy = TWINS[name]
     result = result_of(write(tmp_path, **broken))
@@ -216,6 +217,7 @@ def test_the_fair_actions_must_reach_the_goal_from_every_waiting_state(tmp_path,
 @pytest.mark.parametrize(
     ("works", "verdict"), [("self.reachable", "unknown"), ("True", "proved on condition")]
 )
+@pytest.mark.sampled
 def test_endless_retries_to_an_unreachable_peer_do_not_pass(tmp_path, text, works, verdict):
     path = tmp_path / "spec.py"
     path.write_text(text.format(works=works))

@@ -184,6 +184,7 @@ HOSTILE = [*OPERATORS.values(), *WORDS.split(), " ", "a b", " a", "a\nb", "\x01"
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HOSTILE)
+@pytest.mark.sampled
 def test_any_name_is_one_that_solvers_read_as_a_name(name):
     """A constant or function with this name can have any value, even if a theory uses the name."""
     constant, other = z3.BitVec(name, 3), z3.BitVec(f"{name}'", 3)

@@ -41,6 +41,7 @@ def test_the_proof_for_one_standby_names_what_it_leaves_out(verdict):
 
 
 @pytest.mark.parametrize(("files", "name"), [(PAIR, "no-lost-write"), (THREE, ONE_FAILOVER)])
+@pytest.mark.sampled
 def test_each_mutant_refutes_the_proof(verdict, files, name):
     claim = verdict(files, name).claim
     assert [bool(refutation(claim, mutant)) for mutant in claim.mutants] == [True, True]

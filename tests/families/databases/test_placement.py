@@ -325,6 +325,7 @@ def test_advice_moves_an_instance_or_adds_volumes():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("settings", ["", "[survives]\nsite = 1\n"])
+@pytest.mark.sampled
 def test_the_advised_rule_passes_once_pasted_into_the_manifest(folder, settings):
     files = {"db.yaml": etcd_manifest(), "db.with.toml": settings or None}
     rule = pasted(quorate.advise(folder(files)).repairs[0])

@@ -31,6 +31,7 @@ def checked(path):
 
 
 @pytest.mark.parametrize("seed", [*QUICK_SEEDS, *more(sorted({*range(200)} - {*QUICK_SEEDS}))])
+@pytest.mark.sampled
 def test_a_generated_design(tmp_path, seed):
     generated, path = design(seed), tmp_path / "design.toml"
     path.write_text(generated.text, encoding="utf-8")
@@ -53,6 +54,7 @@ QUICK = [(name, 0) for name in ("zoned_disk", "shared_host", "enforced_apart", "
 
 
 @pytest.mark.parametrize(("name", "seed"), [*QUICK, *more([p for p in PLANTED if p not in QUICK])])
+@pytest.mark.sampled
 def test_the_arrow_points_at_a_planted_mistake_and_the_first_fix_removes_it(tmp_path, name, seed):
     [plant] = (plant for plant in ALL_MISTAKES if plant.__name__ == name)
     generated, path = design_with(plant, seed), tmp_path / "design.toml"
@@ -153,6 +155,7 @@ def test_an_objective_is_listed_under_the_fix_that_meets_it():
 
 
 @pytest.mark.parametrize(("owners", "exit_code"), [('"A","B","C"', 0), ('"A","B"', 1)])
+@pytest.mark.sampled
 def test_compare_excuses_only_the_loss_of_another_replicas_node(tmp_path, owners, exit_code):
     before, after = DESIGNS / "shared-replica-node.toml", tmp_path / "after.toml"
     text = before.read_text("utf-8").replace('owners = ["A","B","C","D"', f"owners = [{owners}")

@@ -81,6 +81,7 @@ def test_the_designs_agree_with_what_if(name):
 
 
 @pytest.mark.parametrize(("nodes", "witness", "version", "on"), one_in(13, QUORUMS))
+@pytest.mark.sampled
 def test_each_kind_of_quorum_agrees_with_what_if(nodes, witness, version, on):
     assert_agreement(cluster_file(nodes, witness, version, on=on))
 

@@ -79,6 +79,7 @@ def votes(page):
     ("width", "media"),
     [(1366, "screen"), (1920, "screen"), (375, "screen"), (1366, "print"), (375, "print")],
 )
+@pytest.mark.sampled
 def test_links_end_at_their_own_boxes(opened, width, media):
     page = opened("", text=page_with(STANDBY))
     page.set_viewport_size({"width": width, "height": 768})
@@ -236,6 +237,7 @@ def test_the_diagram_fits_the_first_screen_and_covers_no_button(
 
 
 @pytest.mark.parametrize("count", [3, 4, 5])
+@pytest.mark.sampled
 def test_on_a_phone_the_scissors_are_apart_and_all_actions_are_visible(opened, count):
     names = [f"n{n}" for n in range(count)]
     layout = Layout([*map(PlacedNode, names)], partial_faults=["cut", "freeze", "stall-disk"])

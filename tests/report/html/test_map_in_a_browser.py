@@ -66,6 +66,7 @@ def with_quorum(page):
 
 
 @pytest.mark.parametrize("name", one_in(3, EXAMPLES))
+@pytest.mark.sampled
 def test_clicks_show_what_what_if_answers(opened, name):
     page, (done, _) = opened(name), reviewed(name)
     assert page.locator(".view").first.bounding_box()["y"] < 600

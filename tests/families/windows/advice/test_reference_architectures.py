@@ -88,6 +88,7 @@ def test_every_architecture_has_a_mistake_to_try():
 
 
 @pytest.mark.parametrize("name", one_in(7, [*dict.fromkeys(name for name, *_ in MISTAKES)]))
+@pytest.mark.sampled
 def test_it_passes_without_a_warning(name):
     assert problems(architectures()[name]) == set()
 

@@ -306,6 +306,7 @@ OF_EACH_KIND = {
         for name, *row in CASES
     ],
 )
+@pytest.mark.sampled
 def test_a_group_that_one_fault_leaves_down_is_refuted_and_a_plain_one_is_not(
     of: Cluster, proved: set[str], refuted: set[str]
 ) -> None:

@@ -42,11 +42,13 @@ def steps(explanation: Explanation) -> Iterator[tuple[int, ActionLabel, str]]:
         yield number, explanation.transitions[number - 1].label, " ".join(told["sentences"])
 
 
+@pytest.mark.sampled
 def test_no_step_by_the_rules_is_said_to_be_against_them(explanation: Explanation) -> None:
     assert not [said for _, _, said in steps(explanation) if "against the rules" in said]
 
 
 @pytest.mark.parametrize("mutant", one_in(6, [d for d in Mutant if d not in NEEDLESS]))
+@pytest.mark.sampled
 def test_a_step_of_a_mutant_is_said_to_be_against_the_rules_just_where_it_is(
     mutant: Mutant,
 ) -> None:

@@ -290,6 +290,7 @@ def test_every_mutant_is_tried_here():
     one_in(8, [*SAFETY, *IN_THE_END]),
     ids=lambda value: value.name if isinstance(value, Mutant) else "",
 )
+@pytest.mark.sampled
 def test_a_mutant_is_refuted_at_its_depth_and_the_original_is_proved(mutant, of, make, steps):
     real = model_of(of, mutant)
     broken = mutant.mutate(real)

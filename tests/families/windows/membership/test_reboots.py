@@ -51,6 +51,7 @@ def answer(nodes, more, faults):
         (["A", {"name": "B", "votes": 0}], MAJORITY, "reboot", "refuted", "A reboots"),
     ],
 )
+@pytest.mark.sampled
 def test_a_reboot_is_survived_if_the_others_have_quorum_with_its_vote(
     nodes, more, faults, verdict, told
 ):

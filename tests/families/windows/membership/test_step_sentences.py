@@ -134,6 +134,7 @@ CASES: list[tuple[Cluster, Mutant | None]] = [
     one_in(6, CASES),
     ids=lambda value: str(getattr(value, "name", value)).lower(),
 )
+@pytest.mark.sampled
 def test_a_step_is_said_to_be_against_the_rules_just_where_it_is(of, mutant) -> None:
     rules = Membership(of, run())
     broken = Walker(mutant.mutate(rules) if mutant is not None else rules)

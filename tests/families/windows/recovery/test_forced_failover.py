@@ -95,6 +95,7 @@ def is_warned(path):
 @pytest.mark.parametrize("kind", ["SQL Server", "Virtual Machine"])
 @pytest.mark.parametrize("data", [SYNCHRONOUS, ASYNCHRONOUS], ids=["sync", "async"])
 @pytest.mark.parametrize("log", [SYNCHRONOUS, ASYNCHRONOUS], ids=["sync", "async"])
+@pytest.mark.sampled
 def test_mixed_replication_is_not_proved_recoverable(tmp_path, kind, data, log):
     path, is_mixed = saved(tmp_path, two_stores(kind, data, log)), data != log
     [drill] = (result for result in checked(path, DRILL).results if result.is_claim)
