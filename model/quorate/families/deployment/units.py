@@ -29,9 +29,9 @@ def check_units(reading: Reading) -> None:
             continue
         lines = plain_lines(text.text)
         for unit, state, offset in service_states(text.command.partition(" |")[0], lines):
-            has_exited = offset is not None and "(exited)" in lines[offset]
+            is_idle = offset is not None and re.search(r"\((?:exited|frozen)", lines[offset])
             daemon = re.search(_DAEMON, unit)
-            is_running = state == "active" and not has_exited
+            is_running = state == "active" and not is_idle
             if not is_running and (daemon or state not in {"active", "inactive"}):
                 place = Place(text.source, text.command_line if offset is None else offset + 1)
                 name = (daemon and daemon[0]) or "a service"

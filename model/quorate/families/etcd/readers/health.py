@@ -92,7 +92,8 @@ def _check_revisions(reading: Reading, reports: Sequence[Report]) -> None:
             positions[index, revision] = report.place
     for earlier, later in pairwise(sorted(positions)):
         entries, revisions = later[0] - earlier[0], later[1] - earlier[1]
-        if not -_REVISIONS_IN_FLIGHT <= revisions <= entries + _REVISIONS_IN_FLIGHT:
+        slack = min(entries + 2, _REVISIONS_IN_FLIGHT)  # A quiet cluster has little in flight.
+        if not -slack <= revisions <= entries + slack:
             problem = (
                 f"two etcd members are {abs(revisions):,} revisions apart, which their applied "
                 "indexes do not explain, so their data has diverged; compare etcdctl endpoint "
