@@ -127,10 +127,12 @@ def _check_progress(reading: Reading, reports: Sequence[Report]) -> None:
         leader = min(beside, key=lambda other: abs((other.place.line or 0) - line), default=report)
         indexes = (report.number("RAFT APPLIED INDEX"), report.number("RAFT INDEX"))
         reached = min((index for index in indexes if index is not None), default=0)
+        # A leader that is far behind its followers has been cut off from them.
+        distance = abs((leader.number("RAFT INDEX") or reached) - reached)
         if report["RAFT TERM"] != leader["RAFT TERM"] and report["RAFT TERM"]:
             problem = "an etcd member is in a different Raft term than the leader"
             reading.unhealthy(report.place, f"{problem}; check its links to the others")
-        elif report["RAFT INDEX"] and (leader.number("RAFT INDEX") or 0) - reached > _MOST_BEHIND:
+        elif report["RAFT INDEX"] and distance > _MOST_BEHIND:
             problem = f"an etcd member is over {_MOST_BEHIND:,} log entries behind"
             reading.unhealthy(report.place, f"{problem}; check its disk and its links")
 
