@@ -22,7 +22,7 @@ _LOG_COMMAND = re.compile(r"^[^\S\n]*::|##[A-Za-z]{0,16}\[", re.MULTILINE)
 """`::error::` and `##[error]` of GitHub Actions, `##vso[` of Azure Pipelines, and the like."""
 
 MASK = "***"
-_NAME = re.compile(r"(?:[^!-~]|[A-Za-z0-9_.,/\\()\[\]<>'$+-]|[:#](?![^\W\d]))*|\W*")
+_NAME = re.compile(r"(?:\$\{\w++\}|[^!-~]|[A-Za-z0-9_.,/\\()\[\]<>'$+-]|[:#](?![^\W\d]))*|\W*")
 _VALUE = r"""(?:"[^"\n]*"|'[^'\n]*'|\{[^}\n]*\}|\S*[^\s'",;.)\]])"""
 _CREDENTIALS = re.compile(
     rf"""

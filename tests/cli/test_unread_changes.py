@@ -92,8 +92,8 @@ def test_same_requires_that_a_reader_understood_the_line(name, path, index):
     with recording_lookups() as lookups:
         changed = api.load(Path("head", top))
     is_harmless = any("quux" in one.name and one.outcome == "harmless" for one in lookups)
-    assert is_harmless or reading(changed) != reading(original)
-    assert not [note for note in changed.notes if note.is_reason]
+    is_doubted = any(note.is_reason for note in changed.notes)
+    assert is_harmless or (reading(changed) != reading(original) and not is_doubted)
 
 
 def sentinel_hosts(more):

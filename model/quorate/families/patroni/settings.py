@@ -156,6 +156,11 @@ _POSTGRESQL: tuple[Entry[Claims], ...] = (
     Entry("postgresql.use_unix_socket", Modelled("A1", types.TRUTH)),
     Entry(within("postgresql.authentication.*", "username password sslcert"), Modelled("A2", TEXT)),
     Entry("postgresql.authentication.*.sslmode", Modelled("A2", _SSL_MODE)),
+    # A login fails if it requires a mechanism that the server does not offer.
+    Entry(
+        within("postgresql.authentication.*", "gssencmode channel_binding"),
+        Touches(SURVIVAL, ("disable", "prefer")),
+    ),
     Entry("postgresql.custom_conf", Modelled("G1", TEXT)),
     Entry("postgresql.bin_dir", Modelled("G5", TEXT)),
     Entry("postgresql.pre_promote", Touches(SURVIVAL, ("",))),
