@@ -10,7 +10,7 @@ from benchmarks.databases import written
 from benchmarks.pods import etcd_manifest
 from benchmarks.repositories import corosync_conf, etcd_compose
 from quorate.analysis.examples import cluster_examples, files_of
-from quorate.analysis.unread_changes import reading
+from quorate.analysis.harmless_changes import reading
 from quorate.families.kit.settings import recording_lookups
 from quorate.report.formats.annotations import annotations
 from quorate.report.formats.junit import junit_text
@@ -179,6 +179,7 @@ def test_accepting_an_unread_part_does_not_accept_changes_to_it():
 
 
 WEB, STORE = {"web.sh": SETUP + ADDRESS}, {"compose.yml": etcd_compose()}
+DRAIN = "drain:\n\tpcs node standby a\n"
 NEW_FILES = [
     (3, WEB, "ops/a.sh", "pcs property set stonith-enabled=false # see the status\n"),
     (3, WEB, "ops/a.yml", "- hosts: all\n  tasks:\n    - command: pcs node standby a\n"),
@@ -191,6 +192,10 @@ NEW_FILES = [
     (0, WEB, "other/corosync.conf", corosync_conf("other")),
     (3, STORE, "a/b/c/shrink.sh", "etcdctl \\\n  member remove 1\n"),
     (0, STORE, "a/b/c/backup.sh", "etcdctl snapshot save a.db\n"),
+    (3, WEB, "Makefile", "tune:\n\tpcs property set stonith-enabled=false\n"),
+    (0, WEB | {"Makefile": DRAIN}, "Makefile", f"{DRAIN}docs:\n\tmkdocs build\n"),
+    (3, WEB, "ops/tune.py", 'run(["pcs", "property", "set", "stonith-enabled=false"])\n'),
+    (3, STORE, ".github/workflows/a.yml", "steps:\n  - run: etcdctl member remove 1\n"),
     (0, STORE, "docs/notes.md", "etcdctl member remove 1\n"),
     (3, {"a.yaml": etcd_manifest()}, "kustomization.yaml", "resources: [a.yaml]\nreplicas: []\n"),
 ]

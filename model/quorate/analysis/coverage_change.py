@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from quorate.analysis.footprint import contents
-from quorate.analysis.influence import kustomized
+from quorate.analysis.found import Found
+from quorate.analysis.influence import affected_by, cluster_commands, kustomized
 from quorate.analysis.loading import PROJECT_FILE
 from quorate.analysis.project import Omission, Project
 from quorate.analysis.repository_change import RepositoryChange
@@ -23,6 +24,11 @@ from quorate.families.deployment.relevance import is_document
 from quorate.report.comparison import ClusterChange, Regression
 from quorate.report.coverage import Gap
 
+_AUTOMATION = (
+    *(f"{folder}{name}" for folder in ("", "*/") for name in ("*[Mm]akefile", "*.py")),
+    *(".github/workflows/*", ".gitlab-ci.yml"),
+)
+
 
 @dataclass(frozen=True)
 class CoverageChange(RepositoryChange):
@@ -32,7 +38,7 @@ class CoverageChange(RepositoryChange):
         """Make a cluster's change unknown if a new or edited file acts on it, but is not read."""
         doubts = (
             Regression(Mark.UNKNOWN, "", str(gap.place), gap.warning, gap.place, kind="unread file")
-            for gap in self._new_gaps
+            for gap in (*self._new_gaps, *self._new_automation)
             if cluster.source in gap.acts_on
         )
         return replace(change, regressions=[*change.regressions, *doubts])
@@ -57,13 +63,33 @@ class CoverageChange(RepositoryChange):
     @cached_property
     def _new_gaps(self) -> list[Gap]:
         """The gaps that the change adds or edits, unless quorate.toml declares them."""
-        project = self.head.project
         return [
             gap
             for gap in self.head.gaps
-            if not (project and (project.leaves_unchecked(gap.path) or project.excludes(gap.path)))
+            if not self._is_declared(gap.path)
             and any(map(self._is_newly_unchecked, _files_at(gap.path)))
         ]
+
+    @cached_property
+    def _new_automation(self) -> list[Gap]:
+        """The files that a search skips, but to which the change adds a cluster command."""
+        head, gaps = self.head, []
+        reason = "it has a new command that may change a cluster; check an export of the result"
+        folders = {head.root, *(one.path.parent for one in head.clusters if one.path != head.root)}
+        paths = {path for folder in folders for name in _AUTOMATION for path in folder.glob(name)}
+        for path in sorted(paths - self._checked):
+            if not head.scan or not self._is_edited(path):
+                continue
+            is_ignored = not path.match(".github/*/*") and head.scan.tree.skips(path.parent)
+            is_new = cluster_commands(path) - cluster_commands(self.in_base(path))
+            if is_new and not (is_ignored or self._is_declared(path)):
+                targets = affected_by(Found.refused(path, reason), head.clusters)
+                gaps.append(Gap(path, reason, acts_on=targets))
+        return gaps
+
+    def _is_declared(self, path: Path) -> bool:
+        project = self.head.project
+        return bool(project and (project.leaves_unchecked(path) or project.excludes(path)))
 
     def _edit_of(self, omission: Omission, project: Project) -> Iterator[Regression]:
         earlier = _matches(omission, self.in_base(project.root))

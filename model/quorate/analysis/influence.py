@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from quorate.analysis.footprint import companions_of
+from quorate.analysis.footprint import companions_of, contents
 from quorate.analysis.found import Found, database_of
 from quorate.checker.settings_files import is_settings_file
 from quorate.families import BUILT_ON
@@ -52,8 +52,8 @@ _COMMANDS = {
 _NOT_RUN = {".txt", ".log", ".out", ".json", ".toml", ".csv"}
 _NEW_CLUSTER = re.compile(r"pcs cluster setup|crm cluster init|pvecm create|New-Cluster\b")
 _REMARK = re.compile(r"""(?m)(?:^|[ \t])#.*|^ *+- name: .*|^\s*+echo ["'][^|>;&`(\n]*$""")
-_CONTINUATION = re.compile(r"\\\n|\n +- (?!\w+: )")
-"""A command goes on after a backslash, or in the next item of a YAML list."""
+_CONTINUATION = re.compile(r"""\\\n|\n +- (?!\w+: )|["'], ?["']""")
+"""A command goes on after a backslash, or in the next item of a list."""
 
 
 def affected_by(unread: Found, clusters: Sequence[Found]) -> tuple[str, ...]:
@@ -107,12 +107,22 @@ def is_script(path: Path) -> bool:
 
 
 def families_changed_by(path: Path) -> set[str]:
+    return {family for family, _ in cluster_commands(path)}
+
+
+def cluster_commands(path: Path) -> set[tuple[str, str]]:
+    """Return each command that may change a cluster, after the name of its family."""
     text = _commands_in(path)
-    return {name for name, forms in _COMMANDS.items() if re.search(f"(?m){'|'.join(forms)}", text)}
+    return {
+        (family, command)
+        for family, forms in _COMMANDS.items()
+        for command in re.findall(f"(?m)(?:{'|'.join(forms)}).*", text)
+    }
 
 
 def _commands_in(path: Path) -> str:
-    return _CONTINUATION.sub(" ", _REMARK.sub("", text_of(path).replace("\r", "")))
+    text = str(contents(path)) if path.suffix == ".py" else text_of(path)
+    return _CONTINUATION.sub(" ", _REMARK.sub("", text.replace("\r", "")))
 
 
 def kustomized(kustomization: Path, seen: set[Path]) -> Iterator[Path]:

@@ -4,55 +4,33 @@ Equal results mean nothing if the change lies in a part that no reader understoo
 unknown, unless the readers' tables show that it is harmless.
 """
 
-import os
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from itertools import chain, islice
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.footprint import cluster_contents, files_of, named_by
+from quorate.analysis.footprint import cluster_contents, named_by
 from quorate.analysis.found import settings_text
+from quorate.analysis.harmless_changes import Inventory, reading
 from quorate.analysis.hunks import MOST_READINGS, hunks, without
 from quorate.analysis.influence import is_script
-from quorate.analysis.loading import load_together
 from quorate.analysis.revision import Revision
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
-from quorate.checker.files import recording_reads
 from quorate.checker.note_types import COMMON_NOTES
 from quorate.checker.notes import Note
 from quorate.checker.results import Mark
-from quorate.checker.selection import Selection
-from quorate.errors import InputError, Place
+from quorate.errors import Place
 from quorate.families.deployment.recognition import text_of
-from quorate.families.kit.settings import NESTED_VALUE, Lookup, recording_lookups
+from quorate.families.kit.settings import Lookup
 from quorate.report.comparison import Regression
 from quorate.report.text.results import some
 
-_PASSWORD = re.compile(
-    r"""(?ix)
-    ( auth-pass\ \S+\  | -cli\ (?:\S+\ ){0,6}?-a\  | ://[\w.-]*:(?=[^\s/]+@)
-    | pcs\ \w+\ auth\ .{0,500}?-p\  | echo\ (?:["']?\w+:)?(?=\S+\ ?\|\ ?(?:sudo\ )?(?:ch)?passwd)
-    | (?:-AccessKey|ConvertTo-SecureString)[ ]
-    | (?:passw(?:or)?d|(?:require|[_-])pass|(?:master|primary|cli_)auth)
-      (?:"\ value=|\n\ +value:\ |["']?(?:\ *[:=]\ *|\ +)) )
-    ["']?(?!(?:yes|no|on|off|true|false|null|\d)\b)(\w[\w!%*+./=?^~#@-]*+)["']?(?![(:])
-    """
-)
-"""Matches what introduces a password, and then the password. A switch or a variable is none."""
 _STARTS_MEMBER = re.compile(r"(?m)^\s*+(?:exec )?\S*(?:(?:redis|valkey)-se\w+|patroni|etcd) ")
-_WITHOUT_EFFECT = re.compile(
-    r"""(?mx)^\ *
-    (?: - | pcs\ property\ set | crm\ configure\ property  # Its only setting was harmless.
-    | (?:Write-Host|Write-Verbose|Start-Sleep|Set-ClusterLog|sleep) \ [^(){};&|>`\n]*
-    | (?:sudo\ )?(?:dnf|yum|zypper|apt(?:-get)?)\ (?:-\S+\ )*install\ [\w\ -]*
-    | echo\ ["'][=* -]*[A-Z][a-z][^(){};&|>`=\n]*  # a message for people
-    )?\ *(?:\n|\Z)"""
-)
 
 
 def with_unread_changes(
@@ -66,7 +44,7 @@ def with_unread_changes(
     if new.family is CLAIM_FILES or any(one.mark is Mark.FAIL for one in found):
         return [*found]
     doubts = [one for one in found if one.mark is Mark.UNKNOWN] or [*_undecided(after)][:1]
-    old_inventory, new_inventory = _Inventory.of(old), _Inventory.of(new)
+    old_inventory, new_inventory = Inventory.of(old), Inventory.of(new)
     if (files := old_inventory.significant_changes(new_inventory)) is not None:
         if doubts:
             return [*certain, *(_blaming(doubt, files, new) for doubt in doubts)]
@@ -85,15 +63,6 @@ def with_unread_changes(
 def is_unchanged(old: Loaded[Any], new: Loaded[Any]) -> bool:
     """Whether the files are the same for the cluster, and so is what they include."""
     return reading(old) == reading(new) and cluster_contents(old) == cluster_contents(new)
-
-
-def reading(loaded: Loaded[Any]) -> object:
-    """Return all that the reader made of the files, without line numbers."""
-    notes = [(note.id, note.about, bool(note.accepted)) for note in loaded.notes_as_accepted()]
-    claims = [(c.title, c.expectation, c.given) for c in Selection.of(loaded).claims()]
-    family, config = loaded.family, loaded.config
-    settings = re.sub(r"\bline \d+", "", settings_text(loaded))
-    return settings, notes, claims, family.safeguards(config), family.objectives(config)
 
 
 def modelled(loaded: Loaded[Any]) -> list[str]:
@@ -145,9 +114,7 @@ def _not_understood(place: Place) -> Regression:
     return replace(_unknown(text, place), kind="unread part")
 
 
-def _unread_lines(
-    old: Loaded[Any], new: Loaded[Any], inventory: "_Inventory"
-) -> Iterator[Regression]:
+def _unread_lines(old: Loaded[Any], new: Loaded[Any], inventory: Inventory) -> Iterator[Regression]:
     """Yield the changed lines that are neither harmless nor make a difference to the model.
 
     A cluster can be decided although parts of it are unread, as when the user accepts that note.
@@ -160,7 +127,7 @@ def _unread_lines(
             text = f"The change has more than {MOST_READINGS} edits, and {notes[0].text}."
             yield _unknown(text, Place(new.source))
         with without(hunk, new) as undone:
-            if undone is None or _Inventory.of(undone).significant_changes(inventory) is None:
+            if undone is None or Inventory.of(undone).significant_changes(inventory) is None:
                 continue
             is_noted = not hunk.is_deletion and (hunk.place.source, hunk.place.line) in noted_lines
             is_read = modelled(undone) != modelled(new) and not is_noted
@@ -171,77 +138,3 @@ def _unread_lines(
 
 def _unknown(text: str, place: Place) -> Regression:
     return Regression(Mark.UNKNOWN, "", "unread change", text, place)
-
-
-@dataclass(frozen=True)
-class _Inventory:
-    """The `contents` of a cluster's files, and the settings that its reader has looked up."""
-
-    reading: object
-    files: Mapping[Path | str, Path]
-    contents: Mapping[Path | str, object]
-    lookups: Counter[Lookup]
-
-    @classmethod
-    def of(cls, loaded: Loaded[Any]) -> "_Inventory":
-        with recording_lookups() as lookups, recording_reads() as paths:
-            try:
-                load_together([loaded.source, *loaded.others], loaded.supplement)
-            except InputError:
-                lookups.clear()  # Only a search can read this cluster, so nothing is harmless.
-        files = loaded.files_read or frozenset(Path(os.path.normpath(path)) for path in paths)
-        loaded = replace(loaded, files_read=files)
-        return cls(reading(loaded), files_of(loaded), cluster_contents(loaded), lookups)
-
-    def significant_changes(self, other: "_Inventory") -> list[Path] | None:
-        """Return None if only harmless things differ, or else the `other` files that do."""
-        nested = [one for one in self.lookups if one.value == NESTED_VALUE]
-        changed = [*(self.lookups - other.lookups), *(other.lookups - self.lookups), *nested]
-        # A key may be harmless in one section, and matter in another.
-        other_keys = {one.key for one in changed if one.outcome != "harmless"}
-        harmless = [one for one in changed if one.key not in other_keys]
-        old, new = self._rest(harmless), other._rest(harmless)
-        if (self.reading, old) == (other.reading, new):
-            return None
-        return [file for key, file in other.files.items() if old.get(key) != new.get(key)]
-
-    def _rest(self, harmless: Sequence[Lookup]) -> Mapping[Path | str, object]:
-        """Return the contents without the `harmless` settings, and with a number for each password.
-
-        The numbers stay the same only if a password is replaced everywhere alike.
-        """
-        numbers: dict[str, int] = {}
-
-        def numbered(match: re.Match[str]) -> str:
-            return f"{match[1]}<{numbers.setdefault(match[2], len(numbers))}>"
-
-        rest = dict(self.contents)
-        for key in sorted(rest, key=str):
-            if isinstance(text := rest[key], str):
-                text = re.sub(r" *\\\n\s*|(?<=\S)  +", " ", text)
-                for setting in harmless:
-                    text = _without_setting(text, setting)
-                rest[key] = _PASSWORD.sub(numbered, _WITHOUT_EFFECT.sub("", text)).rstrip()
-        return rest
-
-
-def _without_setting(text: str, setting: Lookup) -> str:
-    """Remove a setting in any of the syntaxes that the readers know."""
-    key = re.sub(r"\\-|_", "[-_]", re.escape(setting.key))
-    if re.search(rf"(?:\$\{{?|\{{[{{%][^}}\n]*\b){key}\b", text):
-        return text  # Another setting uses this value.
-    if setting.value == NESTED_VALUE:
-        # An anchor would let another setting use a part of the value.
-        return re.sub(rf"(?m)^( *){key}:[^&\n]*(?:\n\1[ -][^&\n]*)*$", "", text)
-    value = rf"""["']?{re.escape(setting.value)}["']?"""
-    name = rf"(?:(?:ETCD|PATRONI)_(?:\w+_)?)?{key}"
-    forms = (
-        rf'<nvpair (?:id="[^"]*" )?name="{key}" value={value}(?: id="[^"]*")? ?/>',
-        rf"^ *(?:- name: {name}\n *value|(?:export )?{name}) *[:=] *{value}(?: +#.*)?$",
-        rf"^\t+{key}:? {value}$|^(?:sentinel )?{key} {value}[\w .-]*$",
-        rf"""(?:\s+|(?<=["']))(?:--{key}[= ]|{name}=){value}(?=[\s,>\]]|$)""",
-    )
-    text = re.sub(f"(?im){'|'.join(forms)}", "", text)
-    for section in map(re.escape, reversed(setting.name.split(".")[:-1])):
-        text = re.sub(rf"(?m)^( *){section}(?: *\{{\s*\}}|:$(?!\n+\1[ -]))", "", text)
-    return text
