@@ -154,6 +154,9 @@ EDITS = [
     (0, {"web.sh": f'echo "<Building|Creating> the cluster"\n{UNKNOWN_SCRIPT}'}),
     (3, {"web.sh": UNKNOWN_SCRIPT, "tune.sh": ". ./more.env\n", "more.env": "FENCE=<yes|no>\n"}),
     (3, {"web.sh": f"{SETUP}{ADDRESS}cp a.res /etc/drbd.d/\n", "a.res": "protocol <C|A>;\n"}),
+    (3, {"web.sh": SETUP + ADDRESS + "<open-ports 5405\n|>"}),
+    (3, {"a.yaml": etcd_manifest(), "kustomization.yaml": "resources: [<a.yaml|>]\n"}),
+    (0, {"a.yaml": etcd_manifest(), "kustomization.yaml": "resources: [a.yaml<|, b.yaml>]\n"}),
 ]
 
 
@@ -233,6 +236,17 @@ def test_no_cluster_is_no_pass():
         assert annotation.startswith("::warning ")
 
 
+def test_removing_an_unread_script_is_unknown():
+    compared(WEB | {"ops/a.sh": "pcs property set stonith-enabled=true\n"}, {})
+    Path("head/ops/a.sh").unlink()
+    assert api.compare("base", "head").exit_code == 3
+
+
+def test_new_names_do_not_hide_a_lost_order():
+    created = (f"pcs resource create {name}<1|2> ocf:heartbeat:Dummy" for name in "vw")
+    assert edited(ordered(*created, "<order v1 then w1|>")).exit_code == 3
+
+
 RESOURCES = "".join(f"pcs resource create {name} ocf:heartbeat:Dummy\n" for name in "xyz")
 ROLE = """\
 version = "2022"
@@ -268,3 +282,11 @@ def test_a_start_order_must_stay_while_both_resources_do(code, files):
     report = edited(files)
     texts = [finding.text for finding in report.report.findings]
     assert (report.exit_code, sum("no longer waits" in text for text in texts)) == (code, code)
+
+
+@pytest.mark.parametrize("chart", ["bitnami", "redis-ha"])
+def test_the_logic_of_a_start_script_is_recorded_as_unread(chart):
+    folder = Path(__file__).parents[1] / f"testdata/deployments/minimal-{chart}-chart"
+    with recording_lookups() as lookups:
+        api.load(folder / "manifest.yaml")
+    assert any(one.outcome == "skipped" and "\n" in one.value for one in lookups)

@@ -38,7 +38,7 @@ class CoverageChange(RepositoryChange):
         """Make a cluster's change unknown if a new or edited file acts on it, but is not read."""
         doubts = (
             Regression(Mark.UNKNOWN, "", str(gap.place), gap.warning, gap.place, kind="unread file")
-            for gap in (*self._new_gaps, *self._new_automation)
+            for gap in (*self._new_gaps, *self._new_automation, *self._withdrawn)
             if cluster.source in gap.acts_on
         )
         return replace(change, regressions=[*change.regressions, *doubts])
@@ -52,10 +52,6 @@ class CoverageChange(RepositoryChange):
             is_reported = not gap.acts_on if gap in self._new_gaps else gap.stops_check
             if is_reported:
                 yield replace(_warning(gap.warning, gap.place), mark=gap.mark)
-        for path in (self.in_head(gap.path) for gap in self.base.gaps if gap.acts_on):
-            if not os.path.lexists(path):
-                place = Place.of(path).relative()
-                yield _warning(f"The change removes {place}, which acted on a cluster.", place)
         if new:
             yield from _narrowed(old or Project(new.file, new.root), new)
             yield from (one for omission in new.unchecked for one in self._edit_of(omission, new))
@@ -85,6 +81,23 @@ class CoverageChange(RepositoryChange):
             if is_new and not (is_ignored or self._is_declared(path)):
                 targets = affected_by(Found.refused(path, reason), head.clusters)
                 gaps.append(Gap(path, reason, acts_on=targets))
+        return gaps
+
+    @cached_property
+    def _withdrawn(self) -> list[Gap]:
+        """The unread files that acted on a cluster, and that are gone or no longer deploy it."""
+        acting = {gap.path: gap.acts_on for gap in self.base.gaps if gap.acts_on}
+        sources = {p: acting[p] for p in acting if not os.path.lexists(self.in_head(p))}
+        candidates = self.base.scan.tree.candidates if self.base.scan else ()
+        for path in (path for path in candidates if path.stem == "kustomization"):
+            kept = {*map(self.in_base, kustomized(self.in_head(path), set()))}
+            dropped = {p for p in kustomized(path, set()) if self.in_head(p).is_file()} - kept
+            if losers := [old.source for old, _ in self.pairs if dropped & old.files_read]:
+                sources[path] = tuple(losers)
+        reason, gaps = "it no longer acts on the cluster as before, and the effect is unknown", []
+        for path in sorted(p for p in sources if not self._is_declared(self.in_head(p))):
+            targets = tuple(new.source for old, new in self.pairs if old.source in sources[path])
+            gaps.append(Gap(self.in_head(path), reason, acts_on=targets))
         return gaps
 
     def _is_declared(self, path: Path) -> bool:

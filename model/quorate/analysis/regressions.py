@@ -114,6 +114,9 @@ def _lost_start_orders(pair: RevisionPair) -> Iterator[Regression]:
     gone, added = old.keys() - new.keys(), new.keys() - old.keys()
     if len(gone) == len(added) == 1:  # A resource was renamed or replaced.
         old_graph = nx.relabel_nodes(old_graph, {gone.pop(): added.pop()})
+    elif gone and len(gone) == len(added) and new_graph.size() < old_graph.size():
+        text = "Several resources have new names, so their start order cannot be compared."
+        yield Regression(Mark.UNKNOWN, "", "start order", text, Place(after.loaded.source))
     # No order within a cycle was proved, and a refuted order may have to be reversed.
     for cycle in [*nx.strongly_connected_components(old_graph)]:
         old_graph.remove_edges_from([*old_graph.subgraph(cycle).edges])

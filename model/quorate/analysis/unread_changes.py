@@ -101,7 +101,10 @@ def _skipped_parts(
     old: Counter[Lookup], new: Counter[Lookup], cluster: Loaded[Any]
 ) -> Iterator[Regression]:
     yield from (_not_understood(s.place) for s in new if s.outcome == "skipped" and s not in old)
-    for place in (s.place for s in old if s.outcome == "skipped" and s not in new):
+    removed = [s for s in old if s.outcome == "skipped" and s not in new]
+    # The cluster may have needed a command. Any other part was only a condition of the proofs.
+    yield from (_not_understood(command.place) for command in removed if command.name)
+    for place in (part.place for part in removed):
         text = f"The change removes {place.relative()}, whose effect quorate does not know."
         yield Regression(Mark.WARNING, "", "removed unread part", text, Place(cluster.source))
 

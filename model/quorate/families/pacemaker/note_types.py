@@ -192,8 +192,8 @@ NOTES = {
         "Set the meta attribute `notify=true` on the clone.",
     ),
     "no-notify": NoteType(
-        "A database agent learns of a new primary through notifications, which are off.",
-        Conditional(_RECOVERY, "the agent can fail over without notifications"),
+        "A database agent learns of a new primary through notifications, which may be off.",
+        Conditional(_RECOVERY, "the agent gets all the notifications that it needs"),
         "Set the meta attribute `notify=true` on the clone.",
     ),
     "extreme-time": NoteType(

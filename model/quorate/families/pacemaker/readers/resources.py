@@ -236,13 +236,15 @@ class ResourceReader:
     ) -> None:
         notify = self._meta([clone], Context(agent=("", "", ""))).text("notify")
         values = {notify.lower(), parameters.text("ignore_missing_notifications").lower()}
-        # Earlier exports hide both values, and hardly anyone writes out the default of false.
-        if values & {*TRUE, "removed"}:
+        if values & {*TRUE}:
             return
         subject, about = f"the resource {written(meta.owner)}", [meta.owner]
         remedy = f"set notify=true on {written(clone.id)}"
+        if "removed" in values:
+            text = f"this export hides whether {subject} gets notifications; export it again"
+            self.cib.note(NoteKind.ASSUMED, clone, text, id="no-notify", about=about)
         # On the primitive, the attribute may satisfy the agent's own test (P14).
-        if agent in _NEED_NOTIFICATIONS and meta.text("notify").lower() not in TRUE:
+        elif agent in _NEED_NOTIFICATIONS and meta.text("notify").lower() not in TRUE:
             text = f"{subject} does not start without notifications; {remedy}"
             self.cib.note(NoteKind.WARNING, clone, text, id="needs-notify", about=about)
         else:

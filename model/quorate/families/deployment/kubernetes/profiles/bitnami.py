@@ -46,6 +46,7 @@ def configure(container: Container, reading: Reading) -> Container | None:
         )
         raise InputError(reason, container.spec.place)
     script = scripts.mounted(container, found[0])
+    scripts.pass_over_logic(script, reading)
     scripts.check_hooks(container, reading, "volume-permissions", "init-sysctl")
     for name, value in container.env.items():
         if re.search("_EXTERNAL_(MASTER|PRIMARY)_HOST|_ANNOUNCE_IP", name):

@@ -60,6 +60,7 @@ def configure(container: Container, objects: Objects, reading: Reading) -> Conta
             "a pod has no Sentinel ID, so it does not start; set replicas in the chart's values"
         )
         note_blocked_start(reading, init.spec.place, reason, is_certain=True)
+    scripts.pass_over_logic(script, reading)
     file = scripts.mounted(init, f"{_FOLDER}/{found[1]}.conf")
     directives = _directives(container, found[1], variables, objects)
     written = {

@@ -46,6 +46,17 @@ def is_control(line: str) -> bool:
     return bool(_CONTROL.fullmatch(line))
 
 
+def pass_over_logic(script: Value, reading: Reading) -> None:
+    """Record a script's tests and the order of its commands, which no profile follows."""
+    texts = (line.strip() for line in script.text.split("\n"))
+    steps = (
+        text if re.match(r"(?:if|elif|while|until) ", text) else re.split("[ =]", text)[0]
+        for text in texts
+        if text and not text.startswith("#")
+    )
+    reading.pass_over(Value("\n".join(steps), script.place))
+
+
 def report_change(place: Place, chart: str, reading: Reading) -> None:
     reason = f"the start script differs from that of {chart}, and may change the configuration"
     reading.unknown(ALL, place, reason)
