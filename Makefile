@@ -155,7 +155,7 @@ types-windows: $(READY)
 sweep: $(READY)
 	QUORATE_SWEEP=$(SWEEP) $(PYTEST) -m 'swept or drawn or hypothesis'
 	QUORATE_START_METHOD=spawn $(PYTEST) --junit-xml build/times/sweep-spawn.xml \
-		-m 'not swept' tests/checker tests/cli
+		-m 'not swept' tests/analysis tests/checker tests/cli tests/workers
 	$(MAKE) oracles ORACLES='-m swept'
 	$(MAKE) compiler-mutants
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from quorate.analysis.loading import load
+from quorate.analysis.discovery.loading import load
 
 READY = [{"type": "Ready", "status": "True"}]
 

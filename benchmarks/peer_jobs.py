@@ -12,10 +12,10 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from quorate.analysis.spec_input import instance_of
-from quorate.checker.any_size import AnySizeModel, AnySizeProver
+from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.claim import Claim
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
+from quorate.checker.deciding.decide import Checker
 from quorate.checker.specs.model import SpecModel
 from quorate.engines import ic3, integers
 from quorate.engines.circuit import Circuit, aiger

@@ -37,7 +37,7 @@ from benchmarks.protocols import (
 )
 from benchmarks.run import PAGE, ROOT, replaced
 from benchmarks.simulators import in_quint, in_quorate, in_tlc
-from quorate.analysis.spec_input import instance_of
+from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.claim import Expectation
 from quorate.engines import abc
 from quorate.spec.interpreter import Interpreter

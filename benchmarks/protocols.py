@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from benchmarks.run import ROOT
-from quorate.analysis.spec_input import instance_of
+from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.claim_files import load_specs
 from quorate.checker.specs.files import SpecScenario
 

@@ -17,8 +17,8 @@ from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
 import quorate
-from quorate.checker.batch import decide_batch
-from quorate.checker.earlier import EarlierEvidence
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.earlier import EarlierEvidence
 from quorate.checker.parallel.executor import Work
 from quorate.checker.parallel.local import LocalProcesses
 from quorate.checker.query import Query

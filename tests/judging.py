@@ -8,8 +8,8 @@ from types import CodeType, FrameType
 from typing import Any
 
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.portfolio import proved, searched
 from quorate.checker.model import Scenario
-from quorate.checker.portfolio import proved, searched
 from quorate.engines import bmc, induction
 from quorate.system import Proved, Refuted
 

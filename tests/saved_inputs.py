@@ -15,7 +15,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis import inputs, loading
+from quorate.analysis import inputs
+from quorate.analysis.discovery import loading
 from quorate.checker import selection
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.windows import readers

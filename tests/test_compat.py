@@ -18,9 +18,9 @@ import pytest
 import quorate
 from quorate._compat import ARGUMENTS, ATTRIBUTES, MODULES, NAMES, absolute
 from quorate._compat.stubs import stubs
+from quorate.checker.deciding.symmetry import are_one
 from quorate.checker.explanation import explanation_of
 from quorate.checker.query import Query, QueryKind
-from quorate.checker.symmetry import are_one
 
 PACKAGE = Path(quorate.__file__).parent
 TWO_ROOMS = PACKAGE.parents[1] / "docs" / "two-rooms.toml"

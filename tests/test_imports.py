@@ -115,8 +115,8 @@ def constructs(module, name):
 @pytest.mark.parametrize(
     ("name", "modules"),
     [
-        ("ProofFound", "checker.accept"),
-        ("NeverHappens", "checker.accept"),
+        ("ProofFound", "checker.deciding.accept"),
+        ("NeverHappens", "checker.deciding.accept"),
         ("Exhausted", "checker.specs.python_checker"),
         # The second module reads a certificate, only to rebuild its obligations.
         ("AnySizeProof", "evidence.first_order evidence.first_order_data"),
@@ -160,6 +160,7 @@ def test_a_trusted_check_imports_only_trusted_modules(check):
     ("package", "forbidden"),
     [
         ("quorate.analysis", WINDOWS),
+        ("quorate.analysis.discovery", "quorate.analysis.changes"),
         ("quorate.cli", WINDOWS),
         ("quorate.families.kit", "quorate.families.deployment"),
         ("quorate.pytest_plugin", WINDOWS),
@@ -199,7 +200,8 @@ def test_help_does_not_load_z3():
 @pytest.mark.slow
 def test_check_does_not_load_the_other_commands():
     modules = modules_after("from quorate.cli import main; main(['check', '--help'])")
-    loaded = {f"quorate.analysis{name}" for name in ("", ".check", ".inputs", ".loading")}
+    names = ("", ".check", ".inputs", ".discovery", ".discovery.loading")
+    loaded = {f"quorate.analysis{name}" for name in names}
     assert within("quorate.analysis", modules) == loaded
 
 

@@ -10,9 +10,9 @@ import quorate
 from proofs.runner import summary
 from proofs.runner.quick import PROOFS, family_of, gallery_names, property_of, quick_claims
 from quorate.analysis.examples import cluster_examples, files_of
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.claim_files import claims_with_files, queries_of
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import Query, QueryKind
 from quorate.families.glossary.properties import VARIANTS, sections
 from quorate.families.kit.partial.spec import PartialFaults

@@ -12,9 +12,9 @@ from benchmarks.mutation.limits import QUERY_SECONDS
 from benchmarks.mutation.mutants import Mutant, Part, label_of, mutants
 from benchmarks.mutation.targets import Target, targets
 from benchmarks.mutation.vocabulary import vocabulary
-from quorate.checker.batch import Clock
 from quorate.checker.claim import Claim, Expectation
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.batch import Clock
+from quorate.checker.deciding.decide import Checker
 from quorate.engines.induction import inductive
 from quorate.evidence.obligation import Discharged
 from quorate.families.windows.groups.model import Groups

@@ -10,10 +10,10 @@ from benchmarks.mutation.mutants import Mutant, Part, mutants
 from benchmarks.mutation.runs import has_no_run, shows, takes
 from benchmarks.mutation.targets import MODELS
 from benchmarks.mutation.vocabulary import vocabulary
-from quorate.checker.batch import Clock
 from quorate.checker.claim import Claim
 from quorate.checker.claim_files import load_claims
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.batch import Clock
+from quorate.checker.deciding.decide import Checker
 from quorate.checker.model import Mutant as BrokenRule
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.membership import Membership

@@ -7,8 +7,8 @@ import z3
 
 from benchmarks.mutation.limits import MAX_DEPTH, QUERY_SECONDS
 from benchmarks.mutation.runs import shows
-from quorate.checker.batch import Clock
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.batch import Clock
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc
 from quorate.system import Action, EachStep, Formula, Lemma, Refuted, System, Term, Trace, Variable
 from quorate.system.interpreter import Interpreter

@@ -15,9 +15,9 @@ from benchmarks.mutation.outcomes import Outcome
 from benchmarks.mutation.proofs import contradict, is_rejected, kill_among
 from benchmarks.mutation.runs import has_no_run
 from benchmarks.mutation.targets import targets
-from quorate.checker.batch import Clock
 from quorate.checker.claim import Expectation
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.batch import Clock
+from quorate.checker.deciding.decide import Checker
 from quorate.evidence.certificates.systems import Obligations
 from quorate.system import Formula, System
 

@@ -15,9 +15,9 @@ from benchmarks.mutation.baseline import Baseline, Expected
 from benchmarks.mutation.limits import MAX_DEPTH, PROOF_SECONDS, QUERY_SECONDS, SHORT_DEPTH
 from benchmarks.mutation.mutants import Mutant
 from benchmarks.mutation.runs import broken_run
-from quorate.checker.batch import Clock
-from quorate.checker.decide import Checker
-from quorate.checker.portfolio import Engines
+from quorate.checker.deciding.batch import Clock
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.portfolio import Engines
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.invariants import stage_obligations, step_obligations

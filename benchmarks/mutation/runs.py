@@ -5,9 +5,9 @@ import z3
 from benchmarks.mutation.baseline import Baseline, Expected
 from benchmarks.mutation.limits import QUERY_SECONDS, SEARCH_SECONDS
 from benchmarks.mutation.mutants import Mutant
-from quorate.checker.batch import Clock
-from quorate.checker.decide import Checker
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.batch import Clock
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc
 from quorate.errors import EvidenceError
 from quorate.evidence.replay import replay_refutation

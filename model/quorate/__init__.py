@@ -16,15 +16,15 @@ if TYPE_CHECKING:
     from quorate.analysis.availability import availability
     from quorate.analysis.check import check
     from quorate.analysis.compare import compare
-    from quorate.analysis.conformance import play, reproduces, state_machine
     from quorate.analysis.designs import compare_designs
-    from quorate.analysis.export import export
     from quorate.analysis.inputs import load
     from quorate.analysis.recheck import recheck
-    from quorate.analysis.replay import replay
     from quorate.analysis.reproduce import reproduce
     from quorate.analysis.review import review
-    from quorate.analysis.simulate import simulate, state_graph
+    from quorate.analysis.specs.conformance import play, reproduces, state_machine
+    from quorate.analysis.specs.export import export
+    from quorate.analysis.specs.replay import replay
+    from quorate.analysis.specs.simulate import simulate, state_graph
     from quorate.analysis.verify import verify
     from quorate.analysis.what_if import what_if
     from quorate.checker.parallel.run import Limits
@@ -145,11 +145,11 @@ _MODULES = (
     "quorate.analysis.verify",
     "quorate.analysis.recheck",
     "quorate.analysis.what_if",
-    "quorate.analysis.simulate",
-    "quorate.analysis.replay",
+    "quorate.analysis.specs.simulate",
+    "quorate.analysis.specs.replay",
     "quorate.analysis.reproduce",
-    "quorate.analysis.conformance",
-    "quorate.analysis.export",
+    "quorate.analysis.specs.conformance",
+    "quorate.analysis.specs.export",
     "quorate.checker.results",
     "quorate.checker.parallel.run",
 )

@@ -28,7 +28,7 @@ from quorate.errors import InputError
 from quorate.text import inert
 
 if TYPE_CHECKING:
-    from quorate.analysis.survey import Survey
+    from quorate.analysis.discovery.survey import Survey
     from quorate.checker.family import Loaded
     from quorate.report.findings import Report
 
@@ -209,7 +209,7 @@ class _Finder:
         files = [*filter(Path.is_file, self._named)]
         if not any(path.suffix in SUFFIXES or _looks_like_cluster(path) for path in files):
             return {}
-        from quorate.analysis.loading import arguments_by_cluster
+        from quorate.analysis.discovery.loading import arguments_by_cluster
 
         try:
             groups = [*arguments_by_cluster(self._named, None, None)]
@@ -246,7 +246,7 @@ class _Finder:
 
     def _clusters_in(self, folder: Path) -> dict[Path, _Found]:
         """Map each file that was asked for to its cluster, as `check FOLDER` finds them."""
-        from quorate.analysis.survey import Survey
+        from quorate.analysis.discovery.survey import Survey
 
         try:
             survey = Survey.of([folder])
@@ -272,7 +272,7 @@ _GAPS = pytest.StashKey[list[str]]()
 
 
 def _is_project(file: Path) -> bool:
-    from quorate.analysis.loading import project_file_for
+    from quorate.analysis.discovery.loading import project_file_for
 
     return project_file_for(file) == file
 
@@ -281,7 +281,7 @@ def _is_cluster(path: Path) -> bool:
     """Whether a family recognises a file, or else `check` can read it."""
     if not _looks_like_cluster(path):
         return False
-    from quorate.analysis.loading import load
+    from quorate.analysis.discovery.loading import load
     from quorate.checker.family import head_of
     from quorate.checker.installed import families
 
@@ -306,8 +306,8 @@ class ProjectFile(pytest.File):
         self.run_specs = run_specs
 
     def collect(self) -> Iterator[pytest.Collector]:
-        from quorate.analysis.project import Project
-        from quorate.analysis.survey import Survey
+        from quorate.analysis.discovery.project import Project
+        from quorate.analysis.discovery.survey import Survey
 
         try:
             survey = Survey.of_project(Project.read(self.path), run_specs=self.run_specs)

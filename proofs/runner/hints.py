@@ -4,7 +4,7 @@ from pathlib import Path
 from zipfile import ZipFile, ZipInfo
 
 from proofs.runner.quick import OF_ENGINES
-from quorate.checker.hints import Hint
+from quorate.checker.deciding.hints import Hint
 from quorate.report.reports import VerifyReport
 
 ARCHIVE = Path(__file__).with_name("hints.zip")

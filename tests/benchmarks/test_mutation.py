@@ -17,7 +17,7 @@ from benchmarks.mutation.proofs import PROVING
 from benchmarks.mutation.score import score
 from benchmarks.mutation.targets import MODELS, targets, targets_of
 from quorate.checker.claim import Expectation
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.evidence.obligation import Discharged
 from quorate.families.windows.config import (
     Cluster,

@@ -10,7 +10,7 @@ import pytest
 import quorate as q
 from benchmarks.peer_runs import Bench, missing
 from benchmarks.protocols import CLASSICS, OWN_SPECS, PROTOCOLS, SPECS, is_compiled
-from quorate.analysis.spec_input import instance_of
+from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.claim_files import load_specs
 from quorate.spec.interpreter import Interpreter
 from quorate.spec.language import Role

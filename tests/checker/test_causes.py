@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.causes import because
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.model import Causes
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.revision import Revision
+from quorate.analysis.changes.revision import Revision
 from quorate.checker.cross_check import _bug, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.installed import families

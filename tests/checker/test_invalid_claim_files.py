@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim_files import load_claims
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import queries_about
 from quorate.errors import InputError
 from quorate.system import Unknown
-from tests.checker.troubles import claim_file
+from tests.checker.parallel.troubles import claim_file
 
 FILES = [
     ("CLAIMS = ()", "CLAIMS is empty, so there is nothing to check"),

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.claim import Expectation, SideCondition
-from quorate.checker.completion import complete_results
+from quorate.checker.deciding.completion import complete_results
 from quorate.checker.family import Loaded
 from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind, queries_about
 from quorate.checker.results import Outcome, Result, exit_code

@@ -15,11 +15,11 @@ from benchmarks.databases import written
 from benchmarks.pods import etcd_manifest
 from benchmarks.repositories import corosync_conf, etcd_compose
 from quorate.analysis.inputs import read_inputs
+from tests.analysis.changes.test_existing_repositories import RELEASE
+from tests.analysis.changes.test_gate import commit, git, make
+from tests.analysis.discovery.test_project_file import OPERATOR, ROOT, TWO_CRASHES
+from tests.analysis.discovery.test_repositories import add
 from tests.cli.running import posix_only, quorate, refused
-from tests.cli.test_existing_repositories import RELEASE
-from tests.cli.test_gate import commit, git, make
-from tests.cli.test_project_file import OPERATOR, ROOT, TWO_CRASHES
-from tests.cli.test_repositories import add
 from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, posix_only, pytest.mark.usefixtures("asked_once", "without_fixes")]

@@ -12,7 +12,7 @@ import pytest
 
 from quorate.analysis import audit as auditing
 from quorate.analysis.audit import AuditStore
-from quorate.analysis.loading import load
+from quorate.analysis.discovery.loading import load
 from quorate.checker.family import ConfigFile
 from quorate.checker.parallel.run import run
 from quorate.errors import Ended

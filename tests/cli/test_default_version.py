@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import pytest
 
 from quorate.checker.comparison import Differences
-from quorate.checker.completion import complete_results
+from quorate.checker.deciding.completion import complete_results
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Result

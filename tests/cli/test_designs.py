@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 import quorate as api
-from quorate.analysis.revision import Revision
+from quorate.analysis.changes.revision import Revision
 from quorate.checker.selection import Progress
 from quorate.report.text.table import fitted_columns
+from tests.analysis.discovery.test_repositories import EXAMPLES
 from tests.cli.running import quorate
-from tests.cli.test_repositories import EXAMPLES
 from tests.report.html.test_page_in_a_browser import browser
 from tests.sweeping import more
 
@@ -183,7 +183,7 @@ def test_repositories_state_the_condition_of_a_cloud_witness(tmp_path):
 
 
 def test_a_design_with_too_many_nodes_gets_no_estimate(files, monkeypatch):
-    monkeypatch.setattr("quorate.analysis.revision.MOST_ESTIMATED", 3)
+    monkeypatch.setattr("quorate.analysis.changes.revision.MOST_ESTIMATED", 3)
     downtimes = cells(api.compare_designs(*files[:2]).to_json())["Downtime, min/year"]
     assert [text == "unknown" for text in downtimes] == [False, True]
 

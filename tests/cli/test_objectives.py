@@ -10,9 +10,9 @@ import quorate as api
 from quorate.analysis.inputs import read_one
 from quorate.checker.objectives import Estimate
 from quorate.checker.results import Mark
+from tests.analysis.discovery.test_repositories import EXAMPLES
 from tests.cli.running import quorate
 from tests.cli.test_designs import DEMO
-from tests.cli.test_repositories import EXAMPLES
 from tests.sweeping import more
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]

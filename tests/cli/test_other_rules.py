@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import z3
 
-from quorate.checker.certify import statement
+from quorate.checker.deciding.certify import statement
 from quorate.checker.query import Query, QueryKind
 from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.manifest import manifest_of

@@ -381,7 +381,7 @@ def test_a_step_with_an_error_that_python_never_reaches_still_counts(run, spec):
 
 def test_recheck_rejects_a_proof_that_the_search_for_errors_contradicts(run, tmp_path, monkeypatch):
     with monkeypatch.context() as patch:  # Earlier releases wrote such certificates.
-        patch.setattr("quorate.checker.completion._without_contradictions", list)
+        patch.setattr("quorate.checker.deciding.completion._without_contradictions", list)
         written = run(EARLY_EXIT, "--certificates", "proofs", "--timeout", 3, command="verify")
     assert written.returncode == 0, written.stdout
     rechecked = quorate("recheck", "proofs", "--against", "spec.py", cwd=tmp_path)

@@ -9,8 +9,8 @@ from dataclasses import replace
 import pytest
 
 from quorate import check
-from quorate.checker.decide import Checker
-from quorate.checker.portfolio import Engines
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.trace_lines import trace_line
 from quorate.families.corosync.claims import quorum_claims

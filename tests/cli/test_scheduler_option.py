@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from quorate.checker.symmetry import Representatives
+from quorate.checker.deciding.symmetry import Representatives
 from tests.cli.running import CLUSTERS, quorate, refused
 
 distributed = pytest.importorskip("distributed")

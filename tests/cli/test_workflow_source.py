@@ -11,9 +11,9 @@ import yaml
 from benchmarks.databases import written
 from quorate import version
 from quorate.analysis.installation import pinned_source
+from tests.analysis.changes.test_gate import commit, git
 from tests.cli.running import posix_only, quorate
 from tests.cli.test_ci_page import done
-from tests.cli.test_gate import commit, git
 
 pytestmark = posix_only
 

@@ -5,7 +5,7 @@ import json
 import pytest
 import z3
 
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.engines import unrolling
 from quorate.system import (
     Action,

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import z3
 
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc, induction, system_search
 from quorate.evidence.replay import replay
 from quorate.system import Always, HoldsTo, Lemma, Proved, Refuted, System, Unknown

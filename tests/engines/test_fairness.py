@@ -8,7 +8,7 @@ import networkx as nx
 import pytest
 import z3
 
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.rebuild import Proof
 from quorate.evidence.certificates.systems import system_of_text

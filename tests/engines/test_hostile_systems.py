@@ -11,7 +11,7 @@ import z3
 from hypothesis import HealthCheck, assume, given
 from hypothesis import strategies as st
 
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.engines import bmc, system_search
 from quorate.evidence.certificates.rebuild import Proof
 from quorate.evidence.certificates.solvers import Z3, recheck

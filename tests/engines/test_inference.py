@@ -4,10 +4,10 @@ from random import Random
 
 import pytest
 
-from quorate.checker.any_size import AnySizeModel, AnySizeProver
-from quorate.checker.decide import Checker
-from quorate.checker.inferred import LemmaFinder, OneSize
-from quorate.checker.portfolio import Engines, Unbounded
+from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.inferred import LemmaFinder, OneSize
+from quorate.checker.deciding.portfolio import Engines, Unbounded
 from quorate.engines.inference.atoms import Vocabulary
 from quorate.engines.inference.instance import Instance
 from quorate.engines.inference.samples import Simulator

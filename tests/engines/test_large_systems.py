@@ -5,8 +5,8 @@ import time
 
 import z3
 
-from quorate.checker.decide import Checker
-from quorate.checker.portfolio import Engines
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.portfolio import Engines
 from quorate.system import (
     Action,
     ActionKind,

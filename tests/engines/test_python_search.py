@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, note, reject
 from hypothesis import strategies as st
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.specs import python_checker
 from quorate.checker.specs.files import claims_of

@@ -225,7 +225,7 @@ def test_a_search_can_pause_in_the_middle_of_a_block(monkeypatch):
 
 @pytest.mark.slow
 def test_numpy_is_not_loaded_with_the_search():
-    code = "import sys, quorate.checker.batch; sys.exit('numpy' in sys.modules)"
+    code = "import sys, quorate.checker.deciding.batch; sys.exit('numpy' in sys.modules)"
     assert subprocess.run([sys.executable, "-c", code], check=False).returncode == 0
 
 

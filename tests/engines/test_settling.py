@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.decide import Checker
-from quorate.checker.portfolio import Engines, Unbounded
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.portfolio import Engines, Unbounded
 from quorate.engines import bmc, settling
 from quorate.evidence.replay import replay_refutation
 from quorate.system import Action, ActionKind, Ceases, LeadsTo, Proved, Refuted, System, Unknown

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.decide import Checker
-from quorate.checker.portfolio import Engines, Unbounded
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.portfolio import Engines, Unbounded
 from quorate.engines import abc, ic3, integers, system_search
 from quorate.evidence.replay import replay_refutation
 from quorate.system import (

@@ -22,7 +22,7 @@ LIMITS = Limits(15, 1)
 CLAIMS = """
 from dataclasses import dataclass
 
-from quorate.checker.any_size import AnySizeModel
+from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.claim import Claim
 from quorate.checker.specs.claims import PropertyOf
 from tests.evidence.elections import election

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import z3
 
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import system_search
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.contents import NAME

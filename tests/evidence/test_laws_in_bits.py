@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.rebuild import Folder
 from quorate.evidence.certificates.solvers import recheck

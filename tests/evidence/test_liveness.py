@@ -7,7 +7,7 @@ from functools import cache
 import pytest
 import z3
 
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc, induction
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.systems import Obligations

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.errors import EvidenceError
 from quorate.evidence.wellformed import WellFormed
 from quorate.system import (

@@ -7,8 +7,8 @@ from random import Random
 import pytest
 
 import quorate
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Acceptance
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultScope
 from quorate.checker.installed import family_named

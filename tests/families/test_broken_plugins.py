@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.loading import load_all
+from quorate.analysis.discovery.loading import load_all
 from tests.cli.running import in_a_process, quorate, refused
 
 ROOT = Path(__file__).parents[2]

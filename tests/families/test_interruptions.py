@@ -12,7 +12,7 @@ from quorate.checker.objectives import Estimate
 from quorate.checker.results import Mark
 from quorate.errors import InputError
 from quorate.families.corosync.config import UnmodelledOption
-from tests.cli.test_repositories import EXAMPLES
+from tests.analysis.discovery.test_repositories import EXAMPLES
 from tests.families.corosync.editing import conf
 from tests.families.pacemaker.test_waits import DISK, HEADER, POWER
 from tests.families.pacemaker.test_waits import cluster as pacemaker

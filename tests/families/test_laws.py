@@ -13,9 +13,9 @@ from hypothesis import Phase, assume, given, note, settings
 from hypothesis import strategies as st
 
 import quorate
+from quorate.analysis.changes.revision import Revision
 from quorate.analysis.designs import tabulated
 from quorate.analysis.fixes import first_fix
-from quorate.analysis.revision import Revision
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.family import Loaded
 from quorate.checker.installed import family_named

@@ -7,7 +7,7 @@ from textwrap import indent
 import pytest
 
 import quorate
-from quorate.analysis.loading import load_together
+from quorate.analysis.discovery.loading import load_together
 from tests.cli.running import quorate as run
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]

@@ -10,7 +10,7 @@ from random import Random
 import pytest
 
 import quorate
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultScope, SingleFault
 from quorate.checker.installed import family_named

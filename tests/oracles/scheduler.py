@@ -26,7 +26,7 @@ from xml.etree import ElementTree as ET
 
 import networkx
 
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.errors import InputError
 from quorate.families.pacemaker.claims import claims_of, why_unknown
 from quorate.families.pacemaker.fencing.rules import fencing_of

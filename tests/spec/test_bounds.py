@@ -5,8 +5,8 @@ import json
 import pytest
 
 import quorate as q
+from tests.analysis.specs.test_export import needs_tlc, tlc
 from tests.cli.running import quorate
-from tests.test_export import needs_tlc, tlc
 
 pytestmark = pytest.mark.slow
 

@@ -8,8 +8,8 @@ from typing import Annotated, Literal
 import pytest
 
 import quorate as q
-from quorate.checker.batch import decide_batch
-from quorate.checker.completion import complete_results
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.completion import complete_results
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.specs.files import Settings, spec_claims
 from quorate.checker.specs.logs import json_lines
@@ -18,8 +18,8 @@ from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecError, key
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import rows, successor
+from tests.analysis.specs.test_export import needs_tlc, tlc
 from tests.spec.compiler.agreement import Agreement
-from tests.test_export import needs_tlc, tlc
 
 Small = Annotated[int, q.Range(0, 2)]
 

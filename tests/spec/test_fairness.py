@@ -7,7 +7,7 @@ from contextlib import nullcontext
 import pytest
 
 import quorate as q
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.errors import EvidenceError
@@ -15,10 +15,10 @@ from quorate.evidence.plain_search import PlainSearch
 from quorate.spec.instance import SpecInstance
 from quorate.system import Proved, Refuted
 from quorate.system.cpu_time import countdown
+from tests.analysis.specs.test_export import needs_tlc, tlc
 from tests.cli.running import quorate, refused
 from tests.spec.compiler.agreement import module_of
 from tests.sweeping import TIMES
-from tests.test_export import needs_tlc, tlc
 
 HEAD = """\
 from typing import Annotated

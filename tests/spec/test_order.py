@@ -7,7 +7,7 @@ import textwrap
 
 import pytest
 
-from quorate.analysis.spec_input import instance_of
+from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.spec.instance import SpecInstance

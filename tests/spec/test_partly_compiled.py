@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.specs.files import Settings, spec_claims
 from tests.cli.running import quorate

@@ -12,15 +12,15 @@ from typing import Any
 import tomlkit
 
 from quorate.analysis.check import Show, check_each
-from quorate.analysis.discovery import Scan
+from quorate.analysis.discovery.footprint import companions_of
+from quorate.analysis.discovery.found import Found, database_of, settings_text
+from quorate.analysis.discovery.loading import PROJECT_FILE
+from quorate.analysis.discovery.project import Entry, Omission, Project
+from quorate.analysis.discovery.search import Scan
+from quorate.analysis.discovery.survey import anchor_of, listed, unlisted
+from quorate.analysis.discovery.tree import git
 from quorate.analysis.examples import gate_file, with_source
-from quorate.analysis.footprint import companions_of
-from quorate.analysis.found import Found, database_of, settings_text
-from quorate.analysis.loading import PROJECT_FILE
-from quorate.analysis.project import Entry, Omission, Project
 from quorate.analysis.schemas import write_with_schema
-from quorate.analysis.survey import anchor_of, listed, unlisted
-from quorate.analysis.tree import git
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.family import Loaded
 from quorate.checker.results import Mark

@@ -1,9 +1,9 @@
 """Looks for the changes that repair a cluster."""
 
 from quorate.analysis.check import Show, ignore
+from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.fixes import find_advice
 from quorate.analysis.inputs import read_one
-from quorate.analysis.loading import AnyPath
 from quorate.checker.advice import Advice
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress

@@ -14,9 +14,9 @@ from typing import Any, TypeAlias
 from urllib.parse import quote
 
 from quorate.analysis.check import Show, ignore, with_fix
-from quorate.analysis.found import Found
-from quorate.analysis.loading import PROJECT_FILE, AnyPath
-from quorate.analysis.survey import Survey
+from quorate.analysis.discovery.found import Found
+from quorate.analysis.discovery.loading import PROJECT_FILE, AnyPath
+from quorate.analysis.discovery.survey import Survey
 from quorate.checker.causes import replay_query
 from quorate.checker.cross_check import cross_checked
 from quorate.checker.failures import Failed, attempted

@@ -2,8 +2,8 @@
 
 from typing import Any
 
+from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.inputs import read_one
-from quorate.analysis.loading import AnyPath
 from quorate.checker.family import Loaded
 from quorate.errors import InputError
 from quorate.report.text.availability import Availability, Estimator, VariationEstimator

@@ -6,8 +6,8 @@ from os import PathLike
 from pathlib import Path
 from typing import Any, TypeAlias
 
+from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.analysis.inputs import Inputs, StatusOnlyError, read_inputs, snapshot_of
-from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
 from quorate.checker.cross_check import cross_checked

@@ -8,19 +8,24 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
+from quorate.analysis.changes.coverage_change import CoverageChange
+from quorate.analysis.changes.harmless_changes import reading
+from quorate.analysis.changes.hunks import MOST_READINGS, Hunk, hunks, without
+from quorate.analysis.changes.regressions import (
+    improvements,
+    path_conditions,
+    regressions,
+    worse_cells,
+)
+from quorate.analysis.changes.repository_change import as_adopted, with_ignored
+from quorate.analysis.changes.revision import Revision, renamings, verdicts_of
+from quorate.analysis.changes.unread_changes import is_unchanged, modelled, with_unread_changes
 from quorate.analysis.check import Show, ignore
-from quorate.analysis.coverage_change import CoverageChange
 from quorate.analysis.designs import not_a_design, tabulated
-from quorate.analysis.found import Found
-from quorate.analysis.harmless_changes import reading
-from quorate.analysis.hunks import MOST_READINGS, Hunk, hunks, without
+from quorate.analysis.discovery.found import Found
+from quorate.analysis.discovery.loading import PROJECT_FILE, AnyPath, project_file_for
+from quorate.analysis.discovery.survey import Survey
 from quorate.analysis.inputs import read_one, read_surveyed
-from quorate.analysis.loading import PROJECT_FILE, AnyPath, project_file_for
-from quorate.analysis.regressions import improvements, path_conditions, regressions, worse_cells
-from quorate.analysis.repository_change import as_adopted, with_ignored
-from quorate.analysis.revision import Revision, renamings, verdicts_of
-from quorate.analysis.survey import Survey
-from quorate.analysis.unread_changes import is_unchanged, modelled, with_unread_changes
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.parallel.run import Limits

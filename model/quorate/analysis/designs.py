@@ -5,10 +5,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from quorate.analysis.changes.revision import Revision
 from quorate.analysis.check import Show, ignore
+from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.inputs import read_each
-from quorate.analysis.loading import AnyPath
-from quorate.analysis.revision import Revision
 from quorate.checker.layout import Layout
 from quorate.checker.parallel.run import Limits
 from quorate.checker.query import QueryKind

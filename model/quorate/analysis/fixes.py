@@ -5,8 +5,8 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Any
 
-from quorate.analysis.regressions import regressions
-from quorate.analysis.revision import Revision
+from quorate.analysis.changes.regressions import regressions
+from quorate.analysis.changes.revision import Revision
 from quorate.checker.advice import Advice, Request, search, without_search
 from quorate.checker.claim import Expectation
 from quorate.checker.failures import Failed, attempted

@@ -8,8 +8,8 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from quorate.analysis import loading
-from quorate.analysis.loading import (
+from quorate.analysis.discovery import loading
+from quorate.analysis.discovery.loading import (
     AnyPath,
     arguments_by_cluster,
     load_with_settings,
@@ -27,7 +27,7 @@ from quorate.report.coverage import Gap
 from quorate.text import LISTED, abridged, enumerated, written
 
 if TYPE_CHECKING:
-    from quorate.analysis.survey import Survey
+    from quorate.analysis.discovery.survey import Survey
 
 
 class StatusOnlyError(InputError):
@@ -119,7 +119,7 @@ def read_inputs(
             return Inputs([read()])
         if files.path.is_dir() or project_file_for(files.path):
             # Checking a spec must not import the cluster families.
-            from quorate.analysis.survey import Survey  # noqa: PLC0415
+            from quorate.analysis.discovery.survey import Survey  # noqa: PLC0415
 
             if survey := Survey.of(group, output, run_specs=run_specs):
                 return surveyed(survey)
@@ -145,7 +145,7 @@ def snapshot_of(paths: Sequence[AnyPath], *, is_refused: bool = False) -> Snapsh
     if any(file.suffix in {".py", ".vmt", ".toml", ".conf"} for file in files):
         return None
     # Checking a spec must not import the cluster families.
-    from quorate.analysis.lone_status import snapshot_in  # noqa: PLC0415
+    from quorate.analysis.discovery.lone_status import snapshot_in  # noqa: PLC0415
 
     with suppress(InputError):
         return snapshot_in(files, is_refused=is_refused)
@@ -180,7 +180,7 @@ def _refuse_project(path: Path) -> None:
 
 def _read_owner(settings: Path) -> Inputs | None:
     """Read the cluster that a settings file belongs to, as a search of its folder finds it."""
-    from quorate.analysis.discovery import Scan  # noqa: PLC0415
+    from quorate.analysis.discovery.search import Scan  # noqa: PLC0415
 
     owners = [one for one in Scan(settings.parent).clusters if one.family and one.uses(settings)]
     return Inputs(read_all([one.read for one in owners])) if owners else None
@@ -196,8 +196,8 @@ def read_changed(paths: Sequence[Path], *, run_specs: bool = False) -> Inputs:
 
 
 def _changed_in(root: Path, paths: Sequence[Path], *, run_specs: bool) -> Inputs:
-    from quorate.analysis.footprint import relevant_paths  # noqa: PLC0415
-    from quorate.analysis.survey import Survey  # noqa: PLC0415
+    from quorate.analysis.discovery.footprint import relevant_paths  # noqa: PLC0415
+    from quorate.analysis.discovery.survey import Survey  # noqa: PLC0415
 
     survey = Survey.of([root], run_specs=run_specs)
     assert survey

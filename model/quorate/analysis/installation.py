@@ -8,7 +8,7 @@ from importlib import metadata
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from quorate.analysis.tree import git
+from quorate.analysis.discovery.tree import git
 
 _PACKAGE = Path(__file__).parents[1]
 _REMOTE = re.compile(

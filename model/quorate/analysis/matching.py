@@ -15,11 +15,12 @@ from pathlib import Path
 from typing import Any, assert_never
 
 from quorate.analysis.inputs import read_inputs
-from quorate.checker.accept import objection_to
-from quorate.checker.any_size import AnySizeModel
-from quorate.checker.certify import further_conditions, statement
 from quorate.checker.claim import Claim, Expectation, StatedDoubt
 from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.deciding.accept import objection_to
+from quorate.checker.deciding.any_size import AnySizeModel
+from quorate.checker.deciding.certify import further_conditions, statement
+from quorate.checker.deciding.symmetry import are_one
 from quorate.checker.installed import families
 from quorate.checker.model import Model, Scenario
 from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
@@ -33,7 +34,6 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.translations import spec_of
 from quorate.checker.specs.vacuity import why_vacuous
-from quorate.checker.symmetry import are_one
 from quorate.checker.trace_lines import SCENARIO_VERSION, Families
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.certificates.confirmation import Gap, Key

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, assert_never
 
 from quorate._compat import first_format
-from quorate.analysis.loading import AnyPath, optional_path
+from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.analysis.matching import Claims, Match, compare
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings, Sizes, SpecScenario

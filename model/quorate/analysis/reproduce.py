@@ -3,7 +3,7 @@
 import os
 from collections.abc import Callable
 
-from quorate.analysis.loading import AnyPath
+from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.show import line_of
 from quorate.checker.installed import families
 from quorate.checker.trace_lines import Families, Replayed

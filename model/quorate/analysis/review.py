@@ -8,9 +8,9 @@ from time import monotonic
 from typing import Any
 
 from quorate.analysis.check import Show, check_loaded, file_labels, ignore, with_causes
+from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.analysis.fixes import find_advice
 from quorate.analysis.inputs import read_inputs
-from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.advice import without_search
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.failures import Failed, Parts, attempted

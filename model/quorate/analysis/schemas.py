@@ -5,8 +5,8 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.loading import PROJECT_FILE
-from quorate.analysis.project import SCHEMA
+from quorate.analysis.discovery.loading import PROJECT_FILE
+from quorate.analysis.discovery.project import SCHEMA
 from quorate.checker.installed import default_family
 from quorate.checker.settings_files import is_settings_file
 from quorate.report.files.writing import json_text, write

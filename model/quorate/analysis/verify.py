@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.analysis.check import Show, file_labels, ignore
-from quorate.analysis.loading import AnyPath, optional_path
+from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.checker.claim import Claim
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.files import require_input

@@ -6,9 +6,9 @@ from dataclasses import replace
 from itertools import count, takewhile
 from pathlib import Path
 
+from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.inputs import read_one
 from quorate.analysis.interruptions import timed_answer, timed_steps
-from quorate.analysis.loading import AnyPath
 from quorate.drawing.layout import svg
 from quorate.errors import InputError
 from quorate.families.kit.family import ClusterFamily

@@ -8,9 +8,9 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, TypeVar, assert_never
 
-from quorate.checker.accept import by_equivalence
 from quorate.checker.causes import causes, relax, replay_query
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.deciding.accept import by_equivalence
 from quorate.checker.explanation import Outline, explanation_of, outline_of
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.fault_scope import SingleFault

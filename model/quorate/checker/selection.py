@@ -9,9 +9,9 @@ from itertools import islice
 from time import monotonic
 from typing import Any, Self
 
-from quorate.checker.accept import by_equivalence, by_generalisation
 from quorate.checker.claim import Acceptance, Claim, Expectation
-from quorate.checker.completion import complete_results, explained, with_earned_limit
+from quorate.checker.deciding.accept import by_equivalence, by_generalisation
+from quorate.checker.deciding.completion import complete_results, explained, with_earned_limit
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Family, Loaded
 from quorate.checker.fault_scope import FaultScope, SingleFault, quoted

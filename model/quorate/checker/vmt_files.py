@@ -6,12 +6,12 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.any_size import AnySizeModel
+from quorate.checker.deciding.inferred import LemmaFinder, OneSize
+from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.files import read_text, shown
-from quorate.checker.inferred import LemmaFinder, OneSize
 from quorate.checker.model import Model
-from quorate.checker.portfolio import Engines
 from quorate.checker.specs.claims import PropertyOf
 from quorate.checker.specs.files import (
     MOST_MEMBERS,

@@ -8,8 +8,8 @@ from pathlib import Path
 import click
 
 from quorate.analysis.check import check_each, draw_first, read_for_check
+from quorate.analysis.discovery.loading import project_file_for
 from quorate.analysis.inputs import Inputs, read_changed
-from quorate.analysis.loading import project_file_for
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings
 from quorate.cli.diagrams import diagram_option, print_diagram, suggest_diagram

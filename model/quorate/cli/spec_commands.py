@@ -8,12 +8,12 @@ from typing import Any
 
 import click
 
-from quorate.analysis import drive as driving
-from quorate.analysis import simulate as running
-from quorate.analysis.export import export as exported
-from quorate.analysis.replay import replay as replayed
-from quorate.analysis.spec_input import instance_of
-from quorate.analysis.split_simulation import Form, Share, SplitSimulation
+from quorate.analysis.specs import drive as driving
+from quorate.analysis.specs import simulate as running
+from quorate.analysis.specs.export import export as exported
+from quorate.analysis.specs.replay import replay as replayed
+from quorate.analysis.specs.spec_input import instance_of
+from quorate.analysis.specs.split_simulation import Form, Share, SplitSimulation
 from quorate.checker.files import require_input
 from quorate.checker.specs.explanation import SpecExplanation
 from quorate.checker.specs.files import Settings

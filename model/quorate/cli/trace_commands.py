@@ -5,9 +5,9 @@ from pathlib import Path
 
 import click
 
-from quorate.analysis.conformance import pytest_source
 from quorate.analysis.reproduce import reproduce as play_trace
 from quorate.analysis.show import show as show_trace
+from quorate.analysis.specs.conformance import pytest_source
 from quorate.checker.specs.explanation import SpecExplanation
 from quorate.cli.diagrams import diagram_option, print_diagram
 from quorate.cli.shared import PATH, finish, json_option, json_output

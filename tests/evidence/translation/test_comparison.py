@@ -11,7 +11,7 @@ from hypothesis import HealthCheck, given, reject
 from hypothesis import strategies as st
 
 import quorate as q
-from quorate.checker.accept import objection_to
+from quorate.checker.deciding.accept import objection_to
 from quorate.checker.specs.model import SpecModel
 from quorate.evidence.translation.agreement import Disagreement
 from quorate.evidence.translation.exploration import NotCompared, compare

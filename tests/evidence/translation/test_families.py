@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 import quorate as q
-from quorate.checker.accept import objection_to
+from quorate.checker.deciding.accept import objection_to
 from quorate.checker.specs.model import SpecModel
 from quorate.evidence.translation.exploration import compare
 from tests.sweeping import TIMES, more

@@ -6,7 +6,7 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from quorate.checker import accept
+from quorate.checker.deciding import accept
 from quorate.workers.processes import start_method
 from tests.cli.running import quorate
 from tests.evidence.translation.planted import plant, source

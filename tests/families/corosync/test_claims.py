@@ -8,8 +8,8 @@ from dataclasses import replace
 import pytest
 
 import quorate
-from quorate.checker.decide import Checker
-from quorate.checker.portfolio import Engines
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.specs.model import SpecModel
 from quorate.errors import InputError
 from quorate.families.corosync import proof, spec

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.loading import load_together
+from quorate.analysis.discovery.loading import load_together
 from quorate.errors import InputError
 from quorate.families.corosync.config import Cluster, Node
 from quorate.families.corosync.family import Corosync

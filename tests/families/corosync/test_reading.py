@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.loading import load_all
-from quorate.analysis.project import SCHEMA
+from quorate.analysis.discovery.loading import load_all
+from quorate.analysis.discovery.project import SCHEMA
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.corosync.family import Corosync

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 import quorate
 from benchmarks.databases import member_list, written
-from quorate.analysis.discovery import Scan
+from quorate.analysis.discovery.search import Scan
 from quorate.families.deployment.storage import is_in_memory
 from tests.cli import running
 from tests.families.databases import test_etcd, test_sentinel

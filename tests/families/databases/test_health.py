@@ -9,7 +9,7 @@ import re
 import pytest
 
 from benchmarks.databases import member_list
-from quorate.analysis.discovery import Scan
+from quorate.analysis.discovery.search import Scan
 from quorate.analysis.inputs import read_inputs
 from quorate.errors import InputError
 from tests.families.databases.inputs import PATRONI, SENTINEL, added, conditions, notes

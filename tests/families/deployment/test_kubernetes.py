@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from benchmarks.databases import member_list, written
 from benchmarks.kubernetes import dump, etcd_container, node, pod
-from quorate.analysis.loading import load
+from quorate.analysis.discovery.loading import load
 from quorate.cli import main
 from quorate.errors import InputError
 from quorate.families.deployment.kubernetes.nodes import REQUIRED

@@ -9,7 +9,7 @@ import pytest
 
 import quorate
 from quorate.checker.claim import Expectation
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.checker.specs.model import SpecModel
 from quorate.families.corosync.config import Device
 from quorate.families.pacemaker.advice.edits import edits_of

@@ -3,7 +3,7 @@
 import pytest
 
 import quorate
-from quorate.analysis.loading import load_together
+from quorate.analysis.discovery.loading import load_together
 from tests.families.pacemaker.test_scripts import BAN, BASE
 
 COLD = BASE.replace(" --start", "")

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 import quorate
-from quorate.analysis.loading import load
+from quorate.analysis.discovery.loading import load
 from quorate.families.proxmox.family import Proxmox
 from tests.cli.running import posix_only
 from tests.families.proxmox.folders import FILES, STATUS, STORAGE, exported, read, unknown, write

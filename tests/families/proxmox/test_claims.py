@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.decide import Checker
 from quorate.families.corosync.config import Device
 from quorate.families.kit.cluster import Promises, Risk, Site
 from quorate.families.proxmox.claims import claims_on_request, guest_claims

@@ -5,7 +5,7 @@ import textwrap
 
 import pytest
 
-from quorate.analysis.loading import load, load_all
+from quorate.analysis.discovery.loading import load, load_all
 from quorate.errors import InputError
 from tests.families.proxmox.folders import FILES, STATUS, STORAGE, read, unknown, write
 

@@ -11,8 +11,8 @@ import pytest
 
 import quorate
 from quorate.analysis.audit import AuditStore
-from quorate.analysis.discovery import Scan
-from quorate.analysis.loading import load, load_all
+from quorate.analysis.discovery.loading import load, load_all
+from quorate.analysis.discovery.search import Scan
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.proxmox.config import Ceph, Guest, NodeRule, Pool, Replication, ResourceRule

@@ -6,7 +6,7 @@ from functools import cache
 import pytest
 
 import quorate
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.installed import default_family
 from quorate.checker.query import queries_about
 from quorate.families.windows.advice.group_decisions import about_group

@@ -8,7 +8,7 @@ from itertools import product
 
 import pytest
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import Query, QueryKind
 from quorate.families.windows.config import (
     QUORUM_RULES,

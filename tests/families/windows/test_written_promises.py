@@ -4,9 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Expectation
-from quorate.checker.completion import complete_results
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.completion import complete_results
 from quorate.families.windows.claims import claims_about, claims_under
 from quorate.families.windows.config import Fault
 from quorate.families.windows.readers.document import document

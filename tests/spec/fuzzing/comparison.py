@@ -9,8 +9,8 @@ from tempfile import TemporaryDirectory
 
 import quorate as q
 from quorate.analysis.inputs import read_inputs
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Expectation
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.parallel.run import InProcessLimits
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.selection import Selection

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc, induction
 from quorate.evidence.replay import replay_refutation
 from quorate.families.windows.config import Cluster as AnyCluster

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.decide import Checker
-from quorate.checker.portfolio import Engines, searched
+from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.portfolio import Engines, searched
 from quorate.engines import bmc, system_search
 from quorate.evidence.certificates.rebuild import Proof
 from quorate.evidence.proof_checker import ProofChecker

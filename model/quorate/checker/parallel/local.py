@@ -11,8 +11,8 @@ from functools import cache, partial
 from pathlib import Path
 from typing import TypeAlias
 
-from quorate.checker.batch import decide_batch
-from quorate.checker.earlier import EarlierEvidence
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.earlier import EarlierEvidence
 from quorate.checker.parallel.executor import (
     Batch,
     ChosenQueries,

@@ -6,11 +6,11 @@ from collections.abc import Callable, Generator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from quorate.checker.deciding.symmetry import Representatives
 from quorate.checker.parallel.executor import Executor, GivenQueries, Source, Watch, Work
 from quorate.checker.parallel.local import LocalProcesses, ThisProcess
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
-from quorate.checker.symmetry import Representatives
 from quorate.errors import InputError
 
 

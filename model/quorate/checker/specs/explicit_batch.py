@@ -10,11 +10,11 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from quorate.checker.accept import by_exhaustion, for_any_size
-from quorate.checker.any_size import AnySizeModel, AnySizeProver
-from quorate.checker.certify import manifest_path, statement
 from quorate.checker.claim import Expectation
-from quorate.checker.inferred import Safety
+from quorate.checker.deciding.accept import by_exhaustion, for_any_size
+from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
+from quorate.checker.deciding.certify import manifest_path, statement
+from quorate.checker.deciding.inferred import Safety
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import MODEL, Result

@@ -10,9 +10,9 @@ from functools import cached_property, lru_cache
 
 import z3
 
-from quorate.checker.inferred import LemmaFinder, OneSize, Safety
+from quorate.checker.deciding.inferred import LemmaFinder, OneSize, Safety
+from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.model import Context, Explanation
-from quorate.checker.portfolio import Engines
 from quorate.checker.specs.explanation import ShownMethod, explain
 from quorate.checker.specs.python_model import PythonModel, is_python_trace
 from quorate.errors import EvidenceError, InputError, Place

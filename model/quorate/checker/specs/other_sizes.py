@@ -5,8 +5,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from quorate.checker.any_size import AnySizeModel
-from quorate.checker.inferred import Safety
+from quorate.checker.deciding.any_size import AnySizeModel
+from quorate.checker.deciding.inferred import Safety
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.induction import LARGEST_SIZE
 from quorate.checker.specs.python_checker import PythonChecker

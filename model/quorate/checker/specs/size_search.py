@@ -8,7 +8,7 @@ from functools import partial
 from itertools import product, takewhile
 
 from quorate.checker.claim import Expectation
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.portfolio import searched
 from quorate.checker.query import Query, SizesSearched
 from quorate.checker.results import Result
 from quorate.checker.specs.explicit_batch import SHARE, is_open, method_of, with_failed_step

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
-from quorate.checker.accept import objection_to
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.accept import objection_to
 from quorate.checker.model import Model
 from quorate.checker.query import NeverHappens, ProofFound, Query
 from quorate.checker.results import MODEL, Result

@@ -7,8 +7,8 @@ import time
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 
-from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Expectation
+from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.specs.claims import spec_claim

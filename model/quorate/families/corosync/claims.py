@@ -6,9 +6,9 @@ from functools import cached_property
 from typing import Any, get_args
 
 from quorate.checker.claim import Claim, Expectation, Topic
+from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
-from quorate.checker.portfolio import Engines
 from quorate.checker.specs.claims import spec_claim
 from quorate.errors import Place
 from quorate.evidence.replay import first_state

@@ -8,7 +8,7 @@ from typing import Any, get_args
 
 import z3
 
-from quorate.checker.portfolio import Engines, quick_engines
+from quorate.checker.deciding.portfolio import Engines, quick_engines
 from quorate.checker.specs.model import for_some
 from quorate.errors import InputError
 from quorate.families.kit import spec

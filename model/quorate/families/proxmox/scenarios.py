@@ -5,9 +5,9 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any, Literal, TypeAlias
 
+from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
-from quorate.checker.portfolio import Engines
 from quorate.families.corosync import claims as quorum
 from quorate.families.corosync import model as votes
 from quorate.families.corosync import proof as quorum_proof

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from quorate.checker.certify import further_conditions, manifest_path
+from quorate.checker.deciding.certify import further_conditions, manifest_path
 from quorate.checker.qualifiers import qualifiers
 from quorate.checker.query import Query
 from quorate.checker.results import Result

@@ -6,7 +6,7 @@ from collections.abc import Hashable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
 
-from quorate.checker.completion import explained
+from quorate.checker.deciding.completion import explained
 from quorate.checker.family import Chapter
 from quorate.checker.installed import families
 from quorate.checker.model import Subject

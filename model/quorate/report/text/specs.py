@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TypeVar
 
-from quorate.checker.any_size import INDUCTION
+from quorate.checker.deciding.any_size import INDUCTION
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.query import ProofFound, SizesSearched
 from quorate.checker.results import InductionCounterexample, Mark, Result

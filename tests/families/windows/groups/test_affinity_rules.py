@@ -11,8 +11,8 @@ import z3
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import Result
 from quorate.families.windows.claims import claims_about, claims_if_rules_yield

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.loading import load
-from quorate.checker.batch import decide_batch
-from quorate.checker.portfolio import Engines, Unbounded
+from quorate.analysis.discovery.loading import load
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.portfolio import Engines, Unbounded
 from quorate.checker.query import Query, QueryKind
 from quorate.families.windows.claims import claims_about_groups
 from quorate.families.windows.config import Cluster, Group, Node, NodeMajority, Resource

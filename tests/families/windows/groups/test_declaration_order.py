@@ -8,7 +8,7 @@ import z3
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import QueryKind
 from quorate.families.windows.readers.native import read_document
 from tests.handmade import selection

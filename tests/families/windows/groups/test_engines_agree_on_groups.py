@@ -12,7 +12,7 @@ import z3
 from hypothesis import HealthCheck, assume, given
 from hypothesis import strategies as st
 
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc, induction, system_search
 from quorate.errors import EvidenceError
 from quorate.evidence.liveness import progress_obligations

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import QueryKind
 from quorate.checker.selection import Selection
 from quorate.families.windows.family import Windows

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query, QueryKind, queries_about
 from quorate.checker.results import Result

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker import portfolio
+from quorate.checker.deciding import portfolio
 from quorate.engines import induction
 from quorate.errors import EvidenceError
 from quorate.evidence.liveness import progress_obligations

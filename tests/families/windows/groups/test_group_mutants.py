@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 import quorate.families.windows.groups
-from quorate.checker.portfolio import proved, searched
+from quorate.checker.deciding.portfolio import proved, searched
 from quorate.engines import bmc, induction, system_search
 from quorate.errors import EvidenceError
 from quorate.evidence.liveness import progress_obligations

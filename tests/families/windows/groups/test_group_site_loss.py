@@ -4,7 +4,7 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.errors import InputError
 from quorate.families.windows.claims import claims_about_sites

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc
 from quorate.families.windows.config import (
     Cluster,

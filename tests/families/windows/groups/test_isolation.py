@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 import z3
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.portfolio import searched
 from quorate.checker.model import Context
-from quorate.checker.portfolio import searched
 from quorate.checker.query import Query, QueryKind
 from quorate.engines import bmc
 from quorate.families.windows.config import Cluster, Group, Resource, ResourceKind, WindowsVersion

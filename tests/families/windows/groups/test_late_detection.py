@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import Query, QueryKind
 from quorate.families.windows.claims import claims_about
 from quorate.families.windows.config import (

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.batch import decide_batch
-from quorate.checker.portfolio import Engines
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.query import Query, QueryKind
 from quorate.families.windows.claims import claims_about_groups
 from quorate.families.windows.config import (

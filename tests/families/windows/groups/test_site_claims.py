@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import Result
 from quorate.engines import system_search

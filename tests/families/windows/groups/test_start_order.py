@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.model import Context
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import Result

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.any_size import AnySizeProver
+from quorate.checker.deciding.any_size import AnySizeProver
 from quorate.evidence.first_order import AnySizeProof, goals
 from quorate.families.windows.config import Cluster, Node, Site, WindowsVersion
 from quorate.families.windows.membership import Assumptions, Membership, Mutant

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Expectation
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, QueryKind, queries_about
 from quorate.checker.results import Result
 from quorate.families.windows.membership.claims.catalogue import claims_about_membership

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.families.windows.claims import claims_about
 from quorate.families.windows.config import (

@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker.batch import decide_batch
-from quorate.checker.portfolio import proved, searched
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.portfolio import proved, searched
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.engines import bmc, induction
 from quorate.families.windows.config import (

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker.portfolio import searched
+from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc
 from quorate.families.windows.config import (
     Cluster,

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.evidence.replay import replay_refutation
 from quorate.families.windows.config import (

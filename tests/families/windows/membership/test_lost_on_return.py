@@ -3,7 +3,7 @@ necessary."""
 
 import pytest
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import Query, QueryKind
 from quorate.families.windows.config import Cluster, Node, NodeMajority, WindowsVersion
 from quorate.families.windows.membership.claims.forced import forced_side_wins_unprevented

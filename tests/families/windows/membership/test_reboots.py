@@ -4,8 +4,8 @@ otherwise than a run, or nothing, the first sentence about the run names the exc
 import pytest
 import z3
 
-from quorate.checker.batch import decide_batch
-from quorate.checker.completion import complete_results
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.completion import complete_results
 from quorate.families.windows.claims import claims_under
 from quorate.families.windows.membership.assumptions import Assumptions, Faults
 from quorate.families.windows.membership.labels import ActionLabel

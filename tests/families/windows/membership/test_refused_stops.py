@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim
-from quorate.checker.completion import complete_results
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.completion import complete_results
 from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind
 from quorate.checker.results import Result
 from quorate.families.windows.claims import claims_about

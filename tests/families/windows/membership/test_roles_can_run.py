@@ -3,7 +3,7 @@
 import pytest
 
 import quorate
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import queries_about
 from quorate.families.windows.membership import Mutant
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 
 import pytest
 
-from quorate.checker.batch import decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import Result
 from quorate.families.windows.config import (

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.batch import decide_batch
-from quorate.checker.certify import statement
-from quorate.checker.decide import Checker
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.certify import statement
+from quorate.checker.deciding.decide import Checker
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.solvers import recheck

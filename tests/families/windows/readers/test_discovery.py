@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.discovery import Scan
+from quorate.analysis.discovery.search import Scan
 from quorate.families.windows.readers import read_cluster
 
 WINDOWS = Path(__file__).parents[3] / "testdata" / "windows"

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from quorate.checker.completion import complete_results
+from quorate.checker.deciding.completion import complete_results
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import QueryKind
 from quorate.checker.selection import Selection

@@ -6,8 +6,8 @@ from itertools import combinations
 import pytest
 
 import quorate
-from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Expectation
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import queries_about
 from quorate.checker.selection import Selection
 from quorate.errors import InputError

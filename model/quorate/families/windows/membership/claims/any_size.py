@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 from itertools import islice, product
 from typing import Self, assert_never
 
-from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.specs.claims import PropertyOf
 from quorate.families.windows.config import (
     QUORUM_RULES,

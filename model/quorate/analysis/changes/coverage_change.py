@@ -1,0 +1,173 @@
+"""Reports each way in which a change goes unchecked, or lets later changes do so."""
+
+import os
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property
+from glob import glob
+from pathlib import Path
+from typing import Any
+
+from quorate.analysis.changes.repository_change import RepositoryChange
+from quorate.analysis.discovery.footprint import contents
+from quorate.analysis.discovery.found import Found
+from quorate.analysis.discovery.influence import affected_by, cluster_commands, kustomized
+from quorate.analysis.discovery.loading import PROJECT_FILE
+from quorate.analysis.discovery.project import Omission, Project
+from quorate.analysis.discovery.survey import Survey
+from quorate.checker.candidates import has_cluster_word, is_unrelated_name
+from quorate.checker.family import Loaded
+from quorate.checker.results import Mark
+from quorate.errors import Place
+from quorate.families.deployment.recognition import all_below
+from quorate.families.deployment.relevance import is_document
+from quorate.report.comparison import ClusterChange, Regression
+from quorate.report.coverage import Gap
+
+_AUTOMATION = (
+    *(f"{folder}{name}" for folder in ("", "*/") for name in ("*[Mm]akefile", "*.py")),
+    *(".github/workflows/*", ".gitlab-ci.yml"),
+)
+
+
+@dataclass(frozen=True)
+class CoverageChange(RepositoryChange):
+    """The difference between what two revisions leave unchecked."""
+
+    def with_doubts(self, change: ClusterChange, cluster: Loaded[Any]) -> ClusterChange:
+        """Make a cluster's change unknown if a new or edited file acts on it, but is not read."""
+        doubts = (
+            Regression(Mark.UNKNOWN, "", str(gap.place), gap.warning, gap.place, kind="unread file")
+            for gap in (*self._new_gaps, *self._new_automation, *self._withdrawn)
+            if cluster.source in gap.acts_on
+        )
+        return replace(change, regressions=[*change.regressions, *doubts])
+
+    def findings(self) -> Iterator[Regression]:
+        old, new = self.base.project, self.head.project
+        if old and not new:
+            text = f"The change removes {PROJECT_FILE}, so clusters are now found by a search."
+            yield _warning(text, Place.of(self.in_head(old.file)))
+        for gap in self.head.gaps:
+            is_reported = not gap.acts_on if gap in self._new_gaps else gap.stops_check
+            if is_reported:
+                yield replace(_warning(gap.warning, gap.place), mark=gap.mark)
+        if new:
+            yield from _narrowed(old or Project(new.file, new.root), new)
+            yield from (one for omission in new.unchecked for one in self._edit_of(omission, new))
+
+    @cached_property
+    def _new_gaps(self) -> list[Gap]:
+        """The gaps that the change adds or edits, unless quorate.toml declares them."""
+        return [
+            gap
+            for gap in self.head.gaps
+            if not self._is_declared(gap.path)
+            and any(map(self._is_newly_unchecked, _files_at(gap.path)))
+        ]
+
+    @cached_property
+    def _new_automation(self) -> list[Gap]:
+        """The files that a search skips, but to which the change adds a cluster command."""
+        head, gaps = self.head, []
+        reason = "it has a new command that may change a cluster; check an export of the result"
+        folders = {head.root, *(one.path.parent for one in head.clusters if one.path != head.root)}
+        paths = {path for folder in folders for name in _AUTOMATION for path in folder.glob(name)}
+        for path in sorted(paths - self._checked):
+            if not head.scan or not self._is_edited(path):
+                continue
+            is_ignored = not path.match(".github/*/*") and head.scan.tree.skips(path.parent)
+            is_new = cluster_commands(path) - cluster_commands(self.in_base(path))
+            if is_new and not (is_ignored or self._is_declared(path)):
+                targets = affected_by(Found.refused(path, reason), head.clusters)
+                gaps.append(Gap(path, reason, acts_on=targets))
+        return gaps
+
+    @cached_property
+    def _withdrawn(self) -> list[Gap]:
+        """The unread files that acted on a cluster, and that are gone or no longer deploy it."""
+        acting = {gap.path: gap.acts_on for gap in self.base.gaps if gap.acts_on}
+        sources = {p: acting[p] for p in acting if not os.path.lexists(self.in_head(p))}
+        candidates = self.base.scan.tree.candidates if self.base.scan else ()
+        for path in (path for path in candidates if path.stem == "kustomization"):
+            kept = {*map(self.in_base, kustomized(self.in_head(path), set()))}
+            dropped = {p for p in kustomized(path, set()) if self.in_head(p).is_file()} - kept
+            if losers := [old.source for old, _ in self.pairs if dropped & old.files_read]:
+                sources[path] = tuple(losers)
+        reason, gaps = "it no longer acts on the cluster as before, and the effect is unknown", []
+        for path in sorted(p for p in sources if not self._is_declared(self.in_head(p))):
+            targets = tuple(new.source for old, new in self.pairs if old.source in sources[path])
+            gaps.append(Gap(self.in_head(path), reason, acts_on=targets))
+        return gaps
+
+    def _is_declared(self, path: Path) -> bool:
+        project = self.head.project
+        return bool(project and (project.leaves_unchecked(path) or project.excludes(path)))
+
+    def _edit_of(self, omission: Omission, project: Project) -> Iterator[Regression]:
+        earlier = _matches(omission, self.in_base(project.root))
+        files = {*_matches(omission, project.root), *map(self.in_head, earlier)}
+        checked = {*map(os.path.realpath, self._checked)}
+        files = {
+            p
+            for p in files
+            if p.is_relative_to(self.head.root) and os.path.realpath(p) not in checked
+        }
+        if edited := next(filter(self._is_edited, sorted(files)), None):
+            place = Place.of(edited).relative()
+            text = f"The change edits {place}, which is not checked: {omission.reason}"
+            yield _warning(f"{text.rstrip('.')}.", place)
+
+    def _is_newly_unchecked(self, path: Path) -> bool:
+        return path not in self._checked and (path in self._was_checked or self._is_edited(path))
+
+    def _is_edited(self, path: Path) -> bool:
+        return contents(path) != contents(self.in_base(path))
+
+    @cached_property
+    def _checked(self) -> set[Path]:
+        return {*_checked_files(self.head)}
+
+    @cached_property
+    def _was_checked(self) -> set[Path]:
+        return {*map(self.in_head, _checked_files(self.base))}
+
+
+def _checked_files(survey: Survey) -> Iterator[Path]:
+    return (path for one in survey.clusters if one.loaded for path in one.files_read)
+
+
+def _files_at(path: Path) -> list[Path]:
+    """Return a file with its patches, or the files in a folder that may configure something."""
+    if path.stem == "kustomization" and os.path.isfile(path):
+        return [path, *filter(os.path.isfile, kustomized(path, set()))]
+    if not os.path.isdir(path):
+        return [path] if os.path.lexists(path) else []
+    return [p for p in all_below(path) if not (is_unrelated_name(p.name) or is_document(p))]
+
+
+def _matches(omission: Omission, root: Path) -> Iterator[Path]:
+    if omission.pattern == ".":
+        return filter(has_cluster_word, _files_at(root))
+    paths = {omission.pattern, *glob(omission.pattern, root_dir=root, recursive=True)}
+    return (file for path in paths for file in _files_at(root / path))
+
+
+def _narrowed(old: Project, new: Project) -> Iterator[Regression]:
+    for verb, olds, news in (
+        ("excludes {} from the search", old.excluded, new.excluded),
+        ("leaves {} unchecked", old.unchecked, new.unchecked),
+    ):
+        patterns = {omission.pattern for omission in olds}
+        for omission in (omission for omission in news if omission.pattern not in patterns):
+            yield _warning(f"The change {verb.format(omission.pattern)}.", omission.place)
+    if new.allows_unlisted and not old.allows_unlisted:
+        yield _warning("The change lets unlisted clusters pass.", Place.of(new.file))
+    baselines = {entry.name for entry in old.entries if entry.is_baseline}
+    for entry in (e for e in new.entries if e.is_baseline and e.name not in baselines):
+        text = f"The change makes {entry.name} a baseline, which does not have to pass."
+        yield _warning(text, entry.place)
+
+
+def _warning(text: str, place: Place) -> Regression:
+    return Regression(Mark.WARNING, "", text, text, place)

@@ -1,0 +1,1 @@
+"""The commands that run, replay or export one spec."""

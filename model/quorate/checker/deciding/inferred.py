@@ -1,0 +1,209 @@
+"""Offers inferred lemmas to the proof checkers, for any size and for one size."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import partial
+from itertools import islice
+from typing import Any, TypeAlias
+
+from quorate.checker.deciding.portfolio import Engines
+from quorate.engines import induction
+from quorate.engines.contract import Houdini, Remaining
+from quorate.engines.inference.atoms import constants, formulas, subterms
+from quorate.engines.inference.search import ENGINE, Inference
+from quorate.engines.inference.sets import reading_everything
+from quorate.spec.compiler import CompiledSpec
+from quorate.spec.language import Role
+from quorate.spec.printing import lemma_source
+from quorate.system import Always, EachStep, Lemma, Property, Proved, System, Unknown
+from quorate.system.first_order.grounding import Grounding, TooLarge
+from quorate.system.first_order.terms import (
+    FirstOrderSystem,
+    Invariant,
+    Numbers,
+    Op,
+    Sizes,
+    StepInvariant,
+)
+from quorate.workers.race import announce
+
+Safety: TypeAlias = Invariant | StepInvariant
+
+_SMALL = 4
+"""A sort with more members is studied with fewer."""
+_LARGEST = 9
+"""If that is not possible, the most members that are studied."""
+
+_REMEMBERED = 2
+_INFERENCES: dict[tuple[Any, ...], Inference] = {}
+
+
+@dataclass(frozen=True)
+class InferredInvariant(Invariant):
+    """An inferred lemma. `source` is its code as a spec method, or empty if it has none."""
+
+    source: str = ""
+
+
+@dataclass(frozen=True)
+class InferredLemma(Lemma):
+    source: str = ""
+
+
+def sources(lemmas: Sequence[Lemma | Invariant]) -> tuple[str, ...]:
+    """The methods that make inference unnecessary if they are pasted into the spec."""
+    inferred = (x for x in lemmas if isinstance(x, InferredInvariant | InferredLemma))
+    return tuple(lemma.source for lemma in inferred if lemma.source)
+
+
+@dataclass(frozen=True)
+class LemmaFinder:
+    """Infers lemmas for the named `properties` of a system, which may come from a `spec`."""
+
+    system: FirstOrderSystem
+    properties: Mapping[str, Safety]
+    spec: CompiledSpec | None = None
+
+    def proposals(
+        self, claim: Safety, fixed: Sizes, remaining_seconds: Remaining, turns: int | None = None
+    ) -> Iterator[list[InferredInvariant]]:
+        """Yields the lemmas of `Inference.proposals`, with their names and source code."""
+        announce("lemma inference")
+        offered = {lemma.formula: lemma.name for lemma in self.system.lemmas}
+        reduced = self.reducible(fixed)
+        kept = {sort: size for sort, size in fixed.items() if sort not in reduced}
+        # A claim about many members may well be false of one or two.
+        smallest = 3 if reduced else 1
+        for lemmas in self._inference.proposals(claim, kept, remaining_seconds, smallest, turns):
+            proposal = []
+            for number, formula in enumerate(lemmas, 1):
+                name, source = offered.get(formula, f"lemma {number} for {claim.name}"), ""
+                if self.spec is not None and formula not in offered:
+                    with suppress(TypeError):
+                        name, source = lemma_source(self.spec, formula)
+                proposal.append(InferredInvariant(name, formula, source))
+            yield proposal
+
+    def reducible(self, sizes: Sizes) -> set[str]:
+        """The sorts that are studied with fewer members. That is not possible if the system names
+        a member, or compares a count with a number, such as a quorum, that suits one size."""
+        terms = [self.system.initial, *formulas(self.system)]
+        tied = {term.domain for term in constants(terms)}
+        for term in subterms(terms):
+            if term.op in (Op.LESS, Op.EQUAL) and term.height:
+                numbers = (x.data for x in constants([term]) if isinstance(x.domain, Numbers))
+                if any(abs(number) > 2 for number in numbers):
+                    tied.update(t.arguments[0].domain for t in subterms([term]) if t.op is Op.SUM)
+        sorts = (sort.name for sort in self.system.sorts if sort not in tied)
+        return {name for name in sorts if sizes.get(name, 0) > _SMALL}
+
+    @property
+    def _inference(self) -> Inference:
+        """A spec is compiled to the same system at every size, so its lemmas are found once."""
+        system = self.system
+        key = (system.variables, system.initial, system.lemmas, *formulas(system))
+        earlier = _INFERENCES.pop(key, None)
+        _INFERENCES[key] = earlier or Inference(system, self.properties.values())
+        if len(_INFERENCES) > _REMEMBERED:
+            del _INFERENCES[next(iter(_INFERENCES))]
+        return _INFERENCES[key]
+
+
+def _with_all_guards(system: System, lemmas: Sequence[Lemma]) -> tuple[Lemma, ...]:
+    """Proofs leave out guards about variables that no lemma reads, which the author of a spec
+    need not know. A tautology in the first stage reads them all."""
+    read = frozenset[str]().union(*(lemma.reads for lemma in lemmas))
+    if all(variable.name in read for variable in system.variables):
+        return tuple(lemmas)
+    return (*lemmas, replace(reading_everything(system, ()), name="lemmas may use all guards"))
+
+
+def _invariants_with_all_guards(
+    houdini: Houdini, system: System, offered: Sequence[Lemma], remaining_seconds: Remaining
+) -> tuple[Lemma, ...]:
+    """Tries again if a lemma was dropped."""
+    kept, more = houdini(system, offered, remaining_seconds), _with_all_guards(system, offered)
+    if len(kept) == len(offered) or len(more) == len(offered):
+        return kept
+    again = houdini(system, more, remaining_seconds)
+    return again if len(again) > len(kept) + 1 else kept
+
+
+def _induction_with_all_guards(
+    system: System, claim: Always, known: Sequence[Lemma], remaining_seconds: Remaining
+) -> Proved | Unknown:
+    return induction.prove(system, claim, _with_all_guards(system, known), remaining_seconds)
+
+
+@dataclass(frozen=True)
+class OneSize:
+    """Finds lemmas for the `grounding` of a system, on smaller instances where it can."""
+
+    finder: LemmaFinder
+    grounding: Grounding
+
+    def engines(self, default: Engines) -> Engines:
+        """The default engines, with lemma inference added where it helps. In a small instance, IC3
+        comes first. In a large one it is often slow, or fails."""
+        if self.finder.system.lemmas:
+            default = replace(
+                default,
+                invariants=partial(_invariants_with_all_guards, default.invariants),
+                provers=(*default.provers, _induction_with_all_guards),
+            )
+        sizes = self.grounding.sizes
+        free = self.finder.reducible(sizes)
+        largest = max((size for sort, size in sizes.items() if sort not in free), default=0)
+        spec = self.finder.spec
+        has_lemmas = spec is not None and spec.instance.with_role(Role.LEMMA)
+        if largest > (_SMALL if has_lemmas and not free else _LARGEST):
+            return default
+        if free:
+            return replace(default, provers=(*default.provers, self._prove))
+        unbounded = default.unbounded and replace(default.unbounded, guessers=(self._guess,))
+        return replace(default, unbounded=unbounded)
+
+    def _prove(
+        self, system: System, claim: Always, known: Sequence[Lemma], remaining_seconds: Remaining
+    ) -> Proved | Unknown:
+        kept = remaining_seconds() / 3
+        candidates = self._candidates(claim.name, known, lambda: remaining_seconds() - kept)
+        for lemmas in islice(candidates, 3):
+            offered = replace(system, lemmas=(*system.lemmas, *lemmas))
+            proof = induction.prove(offered, claim, known, lambda: remaining_seconds() - kept)
+            if isinstance(proof, Proved):
+                return replace(proof, engine=ENGINE)
+        return Unknown("no lemmas were found that make the property inductive", ENGINE)
+
+    def _guess(
+        self, system: System, claim: Property, known: Sequence[Lemma], remaining_seconds: Remaining
+    ) -> Sequence[Lemma]:
+        lemmas = next(self._candidates(claim.name, known, remaining_seconds), [])
+        if lemmas and isinstance(claim, Always):
+            return [*lemmas, replace(lemmas[-1], name=claim.name, formula=claim.formula)]
+        return lemmas if isinstance(claim, EachStep) else ()
+
+    def _candidates(
+        self, name: str, known: Sequence[Lemma], remaining_seconds: Remaining
+    ) -> Iterator[list[Lemma]]:
+        """Yields lists of inferred lemmas for a property, all in one stage after `known`."""
+        if name not in self.finder.properties:
+            return
+        system, fixed = self.grounding.system, self.grounding.sizes
+        turns = 2 if self.finder.reducible(fixed) else 1
+        everything, taken = reading_everything(system, known), {lemma.name for lemma in known}
+        claim = self.finder.properties[name]
+        with suppress(TooLarge):
+            for lemmas in self.finder.proposals(claim, fixed, remaining_seconds, turns):
+                grounded = (
+                    InferredLemma(
+                        f"{lemma.name} (inferred)",
+                        self.grounding.formula(lemma.formula),
+                        everything.stage,
+                        source=lemma.source,
+                    )
+                    for lemma in lemmas
+                    if lemma.name not in taken
+                )
+                yield [*grounded, everything]
