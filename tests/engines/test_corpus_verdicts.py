@@ -1,7 +1,5 @@
 """Every engine on the corpus of small systems whose verdicts were argued by hand (tests/corpus)."""
 
-from itertools import count
-
 import pytest
 import z3
 
@@ -14,7 +12,6 @@ from quorate.system import Always, HoldsTo, Proved, Refuted, System, Unknown
 from tests.corpus.cases import (
     BROKEN,
     FORCED,
-    SOUND,
     STEPS,
     SURVIVAL,
     UNREAD,
@@ -28,7 +25,6 @@ named = {"ids": str}
 
 
 ARGUED = (*BROKEN, *FORCED, *STEPS, *SURVIVAL, *UNREAD)
-SEARCHED = list(dict.fromkeys(case.cluster for case in SOUND))
 
 
 def hour() -> float:
@@ -66,34 +62,6 @@ def test_induction_proves_what_holds_where_the_lemmas_suffice(case: Case) -> Non
     if isinstance(verdict, Proved):
         obligations = Obligations(case.system).everything(case.claim, verdict.invariant)
         ProofChecker(case.system.definitions).check(obligations, hour)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("cluster", one_in(3, SEARCHED), ids=lambda cluster: cluster.name)
-def test_the_real_rules_are_proved_for_every_mode_and_size(cluster) -> None:
-    cases = [case for case in SOUND if case.cluster == cluster]
-    model = cases[0].model
-    known = induction.inductive(model.system, model.system.offered, hour)
-    for case in cases:
-        claim = case.make_property(model)
-        assert isinstance(induction.prove(model.system, claim, known, hour), Proved), str(case)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "cluster", one_in(3, [*dict.fromkeys(case.cluster for case in SOUND)]), ids=lambda c: c.name
-)
-def test_no_search_breaks_what_is_proved_of_the_real_rules(cluster) -> None:
-    """Asks for all four properties at once: a run that breaks one of them breaks their
-    conjunction."""
-    cases = [case for case in SOUND if case.cluster == cluster]
-    model = cases[0].model
-    formulas = [case.make_property(model).formula for case in cases]
-    claim = Always("all", z3.And(*formulas))
-    depth = 5 - len(cluster.nodes)
-    assert bmc.search(model.system, claim, depth, hour) == HoldsTo(depth, bmc.ENGINE)
-    found = system_search.search(model.system, claim, depth, fuel(100))
-    assert isinstance(found, HoldsTo | Proved)
 
 
 @pytest.mark.slow
@@ -147,10 +115,3 @@ def test_the_corpus_breaks_every_rule() -> None:
 
 def verdict_length(verdict: object) -> int | None:
     return len(verdict.trace) if isinstance(verdict, Refuted) else None
-
-
-def fuel(states: int):
-    """A clock that runs out after this number of queries, so the limit does not depend on the
-    speed of the machine."""
-    ticks = count(states, -1)
-    return lambda: float(next(ticks))

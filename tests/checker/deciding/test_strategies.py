@@ -5,7 +5,7 @@ import pytest
 from quorate.checker.deciding.decide import Checker
 from quorate.engines import bmc, ic3, random_walks
 from quorate.system import Action, Always, Proved, Refuted, Sometimes, System, Trace
-from tests.engines.test_unbounded import COUNT, STEP, generated, minute
+from tests.engines.small_systems import COUNT, STEP, generated, minute
 
 EVEN = System(
     "even", (COUNT,), (COUNT.term == 0,), (Action("add", STEP, (), {"count": COUNT.term + 2}),)

@@ -1,5 +1,5 @@
-"""The first questions that people ask about a group. Small clusters in which one fault takes the
-group down, each for another reason, and similar ones in which it does not."""
+"""Failover: whether a group comes back after a fault. Small clusters in which one fault leaves the
+group down, each for a different reason, and similar clusters in which the group fails over."""
 
 from dataclasses import replace
 from itertools import product

@@ -1,5 +1,5 @@
-"""How often a group fails over if its file does not say it. The documented default depends on the
-number of nodes, but not on which are counted (rule G3)."""
+"""The default failover threshold, which limits how often a group fails over. It depends on the
+number of nodes, but the documentation does not say which nodes are counted (rule G3)."""
 
 from dataclasses import replace
 

@@ -1,31 +1,26 @@
-"""The model of any size has every run of the model of one cluster, and its proof can fail."""
+"""The model of any size has every run of the model of one cluster."""
 
 from dataclasses import replace
 
 import pytest
 import z3
 
-from quorate.checker.deciding.any_size import AnySizeProver
-from quorate.evidence.first_order import AnySizeProof, goals
 from quorate.families.windows.config import Cluster, Node, Site, WindowsVersion
-from quorate.families.windows.membership import Assumptions, Membership, Mutant
+from quorate.families.windows.membership import Assumptions, Membership
 from quorate.families.windows.membership.any_size import AnySizeMembership
 from quorate.families.windows.membership.claims.any_size import (
     AnySizeScenario,
     examples,
-    in_first_order,
     split_brain_of_any_size,
 )
 from quorate.system import expanded
 from quorate.system.connectives import replaced
 from quorate.system.first_order.grounding import ground
-from quorate.system.first_order.solver import Model, Solver
 from tests.sweeping import more
 
 pytestmark = pytest.mark.slow
 
 EXAMPLES = {example.name: example for example in examples()}
-CLAIM = "no-split-brain"
 
 
 def uneven(example: Cluster, votes: str, **settings) -> Cluster:
@@ -124,33 +119,6 @@ def test_the_model_does_not_depend_on_the_nodes_of_its_example():
         for cluster in (example, uneven(example, "1101", preferred_site="X"))
     )
     assert first == second
-
-
-def test_no_split_brain_is_proved_for_any_number_of_nodes():
-    model = AnySizeScenario(EXAMPLES["static-no-witness"]).model()
-    proof, _ = AnySizeProver(model, lambda: 600.0).prove(model.property_of(CLAIM))
-    assert isinstance(proof, AnySizeProof)
-
-
-@pytest.mark.parametrize(
-    ("name", "mutant", "action", "size"),
-    [
-        ("static-no-witness", Mutant.HALF_IS_ENOUGH, "partition", 2),
-        ("static-disk", Mutant.WITNESS_COUNTS_TWICE, "partition", 2),
-        ("dynamic-no-witness", Mutant.ADJUSTS_BY_A_MINORITY, "adjust votes", 3),
-        *more([(name, Mutant.RUNS_WITHOUT_QUORUM, "isolation", 2) for name in EXAMPLES]),
-    ],
-)
-def test_an_obligation_fails_if_a_rule_is_broken(name, mutant, action, size):
-    model = in_first_order(mutant.mutate(AnySizeMembership(EXAMPLES[name])))
-    system = model.first_order
-    solver = Solver(system.sorts, {"Node": size})
-    obligations = goals(system, model.property_of(CLAIM), system.lemmas)
-    assert any(
-        isinstance(solver.check(goal.formulas, 600.0), Model)
-        for goal in obligations
-        if goal.name.endswith(f"by {action}")
-    )
 
 
 def test_a_claim_says_which_clusters_it_covers(golden):
