@@ -30,6 +30,7 @@ include_patterns = [
     "diagrams/README.md",
     "proofs/README.md",
     "proofs/incidents/README.md",
+    "tests/README.md",
     "tests/oracles/README.md",
 ]
 exclude_patterns = [".*", "build"]
@@ -64,6 +65,7 @@ MORE_PAGES = {
         "../README.md": "Project overview",
         "../CONTRIBUTING.md": "Contributing",
         "../proofs/README.md": "Proofs",
+        "../tests/README.md": "Tests",
         "../tests/oracles/README.md": "Tests against the real programs",
         "../benchmarks/README.md": "Benchmarks",
     },
