@@ -15,7 +15,8 @@ from pathlib import Path
 from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.claim import Claim
 from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import decide
 from quorate.checker.specs.model import SpecModel
 from quorate.engines import ic3, integers
 from quorate.engines.circuit import Circuit, aiger
@@ -73,7 +74,7 @@ def _without_lemmas(file: str, title: str) -> Callable[[Remaining], str]:
     claim = windows_claims(file)[title]
     model = claim.scenario.model()
     system, asked = replace(model.system, lemmas=()), claim.make_property(model)
-    return lambda remaining: _word(Checker(system, remaining).decide(asked, claim.depth_bound))
+    return lambda remaining: _word(decide(Checker(system, remaining), asked, claim.depth_bound))
 
 
 def _any_size(file: str) -> Callable[[Remaining], str]:

@@ -104,4 +104,4 @@ def is_proved(claim: Claim) -> bool:
 def is_refuted(claim: Claim, depth_bound: int) -> bool:
     model = claim.scenario.model()
     asked = claim.make_property(model)
-    return isinstance(searched(bmc.search, model.system, asked, depth_bound, hour), Refuted)
+    return isinstance(searched(bmc.find_shortest, model.system, asked, depth_bound, hour), Refuted)

@@ -17,7 +17,7 @@ import pytest
 
 from quorate.analysis import inputs
 from quorate.analysis.discovery import loading
-from quorate.checker import selection
+from quorate.checker.deciding import solve
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.windows import readers
 
@@ -102,7 +102,7 @@ def pytest_addoption(parser):
 
 def pytest_configure(config):
     if config.getoption("--without-solver"):
-        selection.run = lambda *_, **__: pytest.skip("the input has been saved")
+        solve.run = lambda *_, **__: pytest.skip("the input has been saved")
 
 
 def pytest_runtest_setup(item):

@@ -18,9 +18,12 @@ import pytest
 import quorate
 from quorate._compat import ARGUMENTS, ATTRIBUTES, MODULES, NAMES, absolute
 from quorate._compat.stubs import stubs
+from quorate.checker.deciding import batch
 from quorate.checker.deciding.symmetry import are_one
 from quorate.checker.explanation import explanation_of
 from quorate.checker.query import Query, QueryKind
+from quorate.system import Proved, Refuted, Sometimes
+from tests.engines.lock_server import lock_server
 
 PACKAGE = Path(quorate.__file__).parent
 TWO_ROOMS = PACKAGE.parents[1] / "docs" / "two-rooms.toml"
@@ -130,6 +133,30 @@ def test_every_argument_of_the_table_has_a_target():
             parameters = inspect.signature(attrgetter(name)(import_module(module))).parameters
             assert set(renamed.values()) <= parameters.keys(), name
             assert not renamed.keys() & parameters.keys(), name
+
+
+def test_old_keywords_work_under_old_names_and_leave_todays_functions_unwrapped(claim):
+    old, today = import_module("quorate.inquiry.inquire").inquire, batch.decide_batch
+    [result] = old(questions=[Query(claim, QueryKind.COVER)], seconds=60, certify=False)
+    assert result.as_expected
+    assert inspect.unwrap(old) is today
+    route = ("checker.deciding", "checker.parallel", "workers", "engines", "evidence")
+    wrapped = {
+        f"{module}.{name}"
+        for module, functions in ARGUMENTS.items()
+        if module.removeprefix("quorate.").startswith(route) and module not in MODULES
+        for name in functions.keys() - NAMES.get(module, {})
+    }
+    assert not wrapped
+
+
+def test_the_old_checker_has_a_method_for_each_strategy():
+    system, exclusive = lock_server(2)
+    checker = import_module("quorate.inquiry.decide").Inquiry(system, lambda: 60)
+    for method in (checker.decide, checker.refute, checker.find_out):
+        assert isinstance(method(exclusive, deepest=2), Proved)
+    cover = Sometimes("exclusive", exclusive.formula)
+    assert isinstance(checker.reach(premise=cover, path=(), deepest=2), Refuted)
 
 
 def test_importing_quorate_and_its_help_load_no_solver():

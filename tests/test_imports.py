@@ -136,7 +136,8 @@ HISTORIES = "spec.history spec.history_summaries spec.libraries spec.linearizabi
 TRUSTED = {
     "evidence.proof_checker evidence.certificates.systems evidence.first_order": (
         "evidence.certificates.texts evidence.cores evidence.first_order_data evidence.invariants "
-        "evidence.liveness evidence.obligation evidence.wellformed system errors text"
+        "evidence.liveness evidence.obligation evidence.wellformed system errors text "
+        "evidence.abstractions evidence.goals"
     ),
     "evidence.replay": "system errors text",
     "engines.spec_search": f"spec.network spec.weights {HISTORIES} {INTERPRETER}",
@@ -144,13 +145,22 @@ TRUSTED = {
 }
 """The checks that docs/soundness.md names as trusted, each with everything that it imports."""
 
+TACTICS = "quorate.evidence.tactics"
+
+
+def test_the_untrusted_tactics_change_a_goal_only_through_its_rules():
+    for node in ast.walk(ast.parse(FILES[TACTICS].read_text("utf-8"))):
+        if isinstance(node, ast.Attribute) and ast.unparse(node.value) != "self":
+            assert isinstance(node.ctx, ast.Load)
+            assert not node.attr.startswith("_")
+
 
 @pytest.mark.parametrize("check", TRUSTED)
 def test_a_trusted_check_imports_only_trusted_modules(check):
     def modules(packages):
         return {module for name in packages.split() for module in within(f"quorate.{name}", FILES)}
 
-    graph, roots = import_graph(), modules(check)
+    graph, roots = nx.restricted_view(import_graph(), [TACTICS], []), modules(check)
     reached = {module for root in roots & set(graph) for module in nx.descendants(graph, root)}
     assert reached
     assert not reached - roots - modules(TRUSTED[check])

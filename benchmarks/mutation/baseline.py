@@ -13,8 +13,9 @@ from benchmarks.mutation.mutants import Mutant, Part, label_of, mutants
 from benchmarks.mutation.targets import Target, targets
 from benchmarks.mutation.vocabulary import vocabulary
 from quorate.checker.claim import Claim, Expectation
-from quorate.checker.deciding.batch import Clock
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.strategies import FIND_OUT, PROVE, REACH, REFUTE, decide
 from quorate.engines.induction import inductive
 from quorate.evidence.obligation import Discharged
 from quorate.families.windows.groups.model import Groups
@@ -96,15 +97,21 @@ class Baseline:
     def _expected(self, checker: Checker, claim: Claim) -> Expected:
         prop = claim.make_property(self.model)
         if claim.expectation is Expectation.REFUTED:
-            refuted = checker.refute(prop, claim.depth_bound)
+            refuted = decide(checker, prop, claim.depth_bound, strategy=REFUTE)
             if isinstance(refuted, Refuted):
                 return Expected(claim, prop, (), refuted.trace, None)
             raise RuntimeError(f"{self.target.title}: {claim.title} is {refuted}")
         is_open = claim.expectation is Expectation.OPEN
-        proved = (checker.find_out if is_open else checker.decide)(prop, claim.depth_bound)
+        proved = decide(checker, prop, claim.depth_bound, strategy=FIND_OUT if is_open else PROVE)
         if isinstance(proved, Refuted) and is_open:
             return Expected(claim, prop, (), proved.trace, None)
-        cover = checker.reach(claim.make_cover(self.model), claim.path, claim.depth_bound)
+        cover = decide(
+            checker,
+            claim.make_cover(self.model).never,
+            claim.depth_bound,
+            claim.path,
+            strategy=REACH,
+        )
         if isinstance(proved, Proved) and isinstance(cover, Refuted):
             return Expected(claim, prop, proved.invariant, None, cover.trace)
         raise RuntimeError(f"{self.target.title}: {claim.title} is {proved}, cover {cover}")

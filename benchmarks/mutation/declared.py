@@ -12,8 +12,9 @@ from benchmarks.mutation.targets import MODELS
 from benchmarks.mutation.vocabulary import vocabulary
 from quorate.checker.claim import Claim
 from quorate.checker.claim_files import load_claims
-from quorate.checker.deciding.batch import Clock
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.strategies import REFUTE, decide
 from quorate.checker.model import Mutant as BrokenRule
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.membership import Membership
@@ -49,7 +50,7 @@ class DeclaredMutant:
     def refutation(self) -> Trace | None:
         """The run that refutes the claim, if one is found in time."""
         checker = Checker(self.model.system, Clock(DECLARED_SECONDS).remaining)
-        verdict = checker.refute(self.property, self.claim.depth_bound)
+        verdict = decide(checker, self.property, self.claim.depth_bound, strategy=REFUTE)
         return verdict.trace if isinstance(verdict, Refuted) else None
 
     def is_lost_without(self, part: Part) -> bool:
@@ -64,7 +65,9 @@ class DeclaredMutant:
             return False
         clock = Clock(QUERY_SECONDS)
         checker = Checker(mutant.system, clock.remaining)
-        return has_no_run(checker.refute(self.property, self.claim.depth_bound), clock)
+        return has_no_run(
+            decide(checker, self.property, self.claim.depth_bound, strategy=REFUTE), clock
+        )
 
 
 @cache

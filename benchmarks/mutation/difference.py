@@ -7,7 +7,7 @@ import z3
 
 from benchmarks.mutation.limits import MAX_DEPTH, QUERY_SECONDS
 from benchmarks.mutation.runs import shows
-from quorate.checker.deciding.batch import Clock
+from quorate.checker.deciding.deciders import Clock
 from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc
 from quorate.system import Action, EachStep, Formula, Lemma, Refuted, System, Term, Trace, Variable
@@ -42,7 +42,9 @@ def _shortest(of: System, other: System, same: Same, known: tuple[Lemma, ...]) -
     claim = EachStep("both are the same", dict(same(of, other)))
     if not claim.formulas:
         return None
-    verdict = searched(bmc.search, of, claim, MAX_DEPTH, Clock(QUERY_SECONDS).remaining, known)
+    verdict = searched(
+        bmc.find_shortest, of, claim, MAX_DEPTH, Clock(QUERY_SECONDS).remaining, known
+    )
     ends = isinstance(verdict, Refuted) and shows(of, verdict.trace, claim)
     return verdict.trace if isinstance(verdict, Refuted) and ends else None
 

@@ -16,8 +16,9 @@ from benchmarks.mutation.proofs import contradict, is_rejected, kill_among
 from benchmarks.mutation.runs import has_no_run
 from benchmarks.mutation.targets import targets
 from quorate.checker.claim import Expectation
-from quorate.checker.deciding.batch import Clock
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.strategies import REACH, decide
 from quorate.evidence.certificates.systems import Obligations
 from quorate.system import Formula, System
 
@@ -96,7 +97,9 @@ def on_target(helper: Helper, baseline: Baseline) -> Outcome:
     checker = Checker(system, clock.remaining, discharged=baseline.discharged)
     for claim, cover in covers:
         clock.restart()
-        if has_no_run(checker.reach(cover, claim.path, claim.depth_bound), clock):
+        if has_no_run(
+            decide(checker, cover.never, claim.depth_bound, claim.path, strategy=REACH), clock
+        ):
             return replace(surviving, killed=f"no cover of {claim.name}")
     return surviving
 

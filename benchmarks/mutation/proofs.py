@@ -15,9 +15,10 @@ from benchmarks.mutation.baseline import Baseline, Expected
 from benchmarks.mutation.limits import MAX_DEPTH, PROOF_SECONDS, QUERY_SECONDS, SHORT_DEPTH
 from benchmarks.mutation.mutants import Mutant
 from benchmarks.mutation.runs import broken_run
-from quorate.checker.deciding.batch import Clock
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.deciders import Clock
 from quorate.checker.deciding.portfolio import Engines
+from quorate.checker.deciding.strategies import decide
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.invariants import stage_obligations, step_obligations
@@ -65,7 +66,7 @@ def _is_lost(baseline: Baseline, system: System, expected: Expected) -> bool:
     the unbroken system."""
     clock = Clock(PROOF_SECONDS + 2 * expected.seconds)
     checker = Checker(system, clock.remaining, PROVING, baseline.discharged)
-    if isinstance(checker.decide(expected.property, expected.claim.depth_bound), Proved):
+    if isinstance(decide(checker, expected.property, expected.claim.depth_bound), Proved):
         return False
     return is_rejected(baseline, Obligations(system), expected)
 

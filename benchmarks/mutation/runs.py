@@ -5,9 +5,10 @@ import z3
 from benchmarks.mutation.baseline import Baseline, Expected
 from benchmarks.mutation.limits import QUERY_SECONDS, SEARCH_SECONDS
 from benchmarks.mutation.mutants import Mutant
-from quorate.checker.deciding.batch import Clock
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.deciders import Clock
 from quorate.checker.deciding.portfolio import searched
+from quorate.checker.deciding.strategies import REACH, REFUTE, decide
 from quorate.engines import bmc
 from quorate.errors import EvidenceError
 from quorate.evidence.replay import replay_refutation
@@ -36,7 +37,7 @@ def broken_run(system: System, expected: Expected, steps: int) -> str:
     """The claim and the length of a run of at most so many steps that breaks it; empty if none is
     found."""
     depth_bound, seconds = min(steps, expected.claim.depth_bound), Clock(SEARCH_SECONDS).remaining
-    verdict = searched(bmc.search, system, expected.property, depth_bound, seconds)
+    verdict = searched(bmc.find_shortest, system, expected.property, depth_bound, seconds)
     if isinstance(verdict, Refuted) and shows(system, verdict.trace, expected.property):
         return f"{expected.claim.name} in {len(verdict.trace)}"
     return ""
@@ -56,7 +57,7 @@ def missed(baseline: Baseline, mutant: Mutant) -> str:
         if expected.refutation is not None and takes(expected.refutation, mutant.action):
             shown = shows(mutant.system, expected.refutation, expected.property)
             if not shown and has_no_run(
-                checker.refute(expected.property, claim.depth_bound), clock
+                decide(checker, expected.property, claim.depth_bound, strategy=REFUTE), clock
             ):
                 return f"{claim.name} is not refuted"
         if expected.cover is not None and takes(expected.cover, mutant.action):
@@ -64,7 +65,9 @@ def missed(baseline: Baseline, mutant: Mutant) -> str:
             if cover.name in reached:
                 continue
             shown = shows(mutant.system, expected.cover, Always("never", z3.Not(cover.formula)))
-            if not shown and has_no_run(checker.reach(cover, claim.path, claim.depth_bound), clock):
+            if not shown and has_no_run(
+                decide(checker, cover.never, claim.depth_bound, claim.path, strategy=REACH), clock
+            ):
                 return f"no cover of {claim.name}"
             reached.add(cover.name)
     return ""

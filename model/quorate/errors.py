@@ -113,6 +113,10 @@ class EvidenceError(QuorateError):
     """Raised when a trace or certificate does not establish its stated result."""
 
 
+class UnsupportedTermError(TypeError):
+    """Raised for a term that an encoding or engine cannot express. Another engine may succeed."""
+
+
 def input_arguments(source: str, supplement: str | None) -> str:
     """Return the command-line arguments that select this input, for use in hints."""
     paths = filter(None, (source, supplement))

@@ -17,7 +17,8 @@ from benchmarks.mutation.proofs import PROVING
 from benchmarks.mutation.score import score
 from benchmarks.mutation.targets import MODELS, targets, targets_of
 from quorate.checker.claim import Expectation
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import decide
 from quorate.evidence.obligation import Discharged
 from quorate.families.windows.config import (
     Cluster,
@@ -294,6 +295,6 @@ def test_no_proof_is_missed_on_a_target_before_anything_is_broken(part):
         checker = Checker(model.system, lambda: 600.0, PROVING, discharged)
         for claim in target.claims:
             if claim.expectation is Expectation.HOLDS:
-                verdict = checker.decide(claim.make_property(model), claim.depth_bound)
+                verdict = decide(checker, claim.make_property(model), claim.depth_bound)
                 missed += [] if isinstance(verdict, Proved) else [(target.title, claim.name)]
     assert missed == []

@@ -10,9 +10,11 @@ import quorate
 from quorate.analysis.changes.revision import Revision
 from quorate.checker.cross_check import _bug, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
+from quorate.checker.deciding.solve import solve
 from quorate.checker.installed import families
 from quorate.checker.objectives import takeovers_of
-from quorate.checker.selection import Progress, Selection, solve
+from quorate.checker.progress import Progress
+from quorate.checker.selection import Selection
 from quorate.checker.takeovers import Recovery
 from quorate.families.corosync.family import Corosync
 from tests.sweeping import one_in

@@ -15,9 +15,10 @@ from quorate.analysis.inputs import read_one
 from quorate.checker import advice
 from quorate.checker.budget import NO_WORK
 from quorate.checker.comparison import by_title
+from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.cli import main
 from tests.sweeping import more
 

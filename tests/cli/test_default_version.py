@@ -8,10 +8,11 @@ import pytest
 
 from quorate.checker.comparison import Differences
 from quorate.checker.deciding.completion import complete_results
+from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Result
-from quorate.checker.selection import VariantSelection, is_called, solve
+from quorate.checker.selection import VariantSelection, is_called
 from quorate.families.windows.family import Windows
 from quorate.families.windows.readers import Imported, parse_native
 from tests.cli.running import quorate

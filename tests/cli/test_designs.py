@@ -9,7 +9,7 @@ import pytest
 
 import quorate as api
 from quorate.analysis.changes.revision import Revision
-from quorate.checker.selection import Progress
+from quorate.checker.progress import Progress
 from quorate.report.text.table import fitted_columns
 from tests.analysis.discovery.test_repositories import EXAMPLES
 from tests.cli.running import quorate

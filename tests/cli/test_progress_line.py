@@ -4,11 +4,11 @@ import pytest
 from _pytest.capture import CaptureIO
 
 from quorate.analysis.check import check
-from quorate.checker import selection
+from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.run import Limits
+from quorate.checker.progress import Progress
 from quorate.checker.query import queries_about
 from quorate.checker.results import Result
-from quorate.checker.selection import Progress, solve
 from quorate.cli import streams
 from quorate.cli.streams import StatusLine
 from quorate.families.windows.config import Requirements
@@ -24,12 +24,12 @@ QUERIES = queries_about(split_brain(cluster(2)), thorough=False)
 @pytest.fixture
 def terminal(monkeypatch):
     monkeypatch.setattr(CaptureIO, "isatty", lambda _: True)
-    monkeypatch.setattr(selection, "PATIENCE", 0.0)
+    monkeypatch.setattr("quorate.checker.progress.PATIENCE", 0.0)
     monkeypatch.setenv("COLUMNS", "200")
 
 
 def test_it_names_what_is_asked(monkeypatch):
-    monkeypatch.setattr(selection, "monotonic", lambda: 12.3)
+    monkeypatch.setattr("quorate.checker.progress.monotonic", lambda: 12.3)
     lines = []
     progress = Progress(lines.append, total=7, done=1, started=0.0)
     progress.waiting(QUERIES)
@@ -40,7 +40,7 @@ def test_it_names_what_is_asked(monkeypatch):
 
 
 def test_a_label_stays_while_nested_queries_are_counted(monkeypatch):
-    monkeypatch.setattr(selection, "monotonic", lambda: 2.0)
+    monkeypatch.setattr("quorate.checker.progress.monotonic", lambda: 2.0)
     lines = []
     progress = Progress(lines.append, total=2, started=0.0)
     with progress.doing("searching"), progress.doing():
@@ -55,7 +55,7 @@ def test_it_is_shown_before_the_first_answer_and_cleared_in_the_end(capsys, monk
     watcher.waiting(QUERIES)
     assert "0 of 2 queries, 0 s, waiting for no-split-brain" in capsys.readouterr().err
     results = [Result(query, Unknown("", ""), 0.0, {}) for query in QUERIES[::-1]]
-    monkeypatch.setattr(selection, "run", lambda *_, **__: results)
+    monkeypatch.setattr("quorate.checker.deciding.solve.run", lambda *_, **__: results)
     chosen = handmade.selection(cluster(2), Requirements(), ("no-split-brain",))
     assert [result.query for result in solve(chosen, Limits(), watcher)] == list(QUERIES)
     assert capsys.readouterr().err.endswith(" \r")
@@ -88,14 +88,14 @@ def test_it_is_no_wider_than_the_terminal(capsys, monkeypatch):
 
 @pytest.mark.parametrize("shown", [True, False])
 def test_no_progress_is_written_without_a_terminal(capsys, monkeypatch, shown):
-    monkeypatch.setattr(selection, "PATIENCE", 0.0)
+    monkeypatch.setattr("quorate.checker.progress.PATIENCE", 0.0)
     Progress(StatusLine(shown).write, total=2).waiting(QUERIES)
     assert capsys.readouterr().err == ""
 
 
 @pytest.mark.slow
 def test_it_names_the_engines_that_run_in_a_worker(tmp_path, monkeypatch):
-    monkeypatch.setattr(selection, "PATIENCE", 0.0)
+    monkeypatch.setattr("quorate.checker.progress.PATIENCE", 0.0)
     (tmp_path / "spec.py").write_text(HEAD + COUNTER, encoding="utf-8")
     lines = []
     check(tmp_path / "spec.py", limits=Limits(processes=1), progress=lines.append)

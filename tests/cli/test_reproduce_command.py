@@ -9,8 +9,9 @@ from dataclasses import replace
 import pytest
 
 from quorate import check
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import Engines
+from quorate.checker.deciding.strategies import decide
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.trace_lines import trace_line
 from quorate.families.corosync.claims import quorum_claims
@@ -39,7 +40,7 @@ def refutation(claim, mutant=None):
     model = mutant.mutate(model) if mutant else model
     asked = claim.make_property(model)
     checker = Checker(model.system, hour, model.engines(Engines()))
-    answer = checker.decide(asked, claim.depth_bound, claim.shown_along)
+    answer = decide(checker, asked, claim.depth_bound, claim.shown_along)
     query = Query(claim, QueryKind.MUTANT if mutant else QueryKind.CLAIM, mutant)
     return trace_line(query, answer.trace) if isinstance(answer, Refuted) else None
 

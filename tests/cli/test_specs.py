@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 import quorate as q
-from quorate.checker import selection
+from quorate.checker.deciding import solve
 from quorate.spec.interpreter import Interpreter
 from quorate.workers.processes import start_method
 from tests.cli.running import in_a_process, quorate, refused
@@ -308,13 +308,13 @@ class Voting(q.Spec):
 @pytest.mark.parametrize("sizes", ["10", "3,10", "10,any"])
 @pytest.mark.sampled
 def test_a_size_that_a_proof_for_any_size_covers_is_not_asked(tmp_path, monkeypatch, sizes):
-    asked, ask = [], selection.run
+    asked, ask = [], solve.run
 
     def spy(queries, *arguments, **options):
         asked.extend(q.claim.subject.name for q in queries if q.claim.name == "one-majority")
         return ask(queries, *arguments, **options)
 
-    monkeypatch.setattr(selection, "run", spy)
+    monkeypatch.setattr(solve, "run", spy)
     (tmp_path / "spec.py").write_text(HEAD + VOTING, encoding="utf-8")
     options = ("--claim", "one-majority", "--size", f"Voter={sizes}")
     result = quorate("check", "spec.py", *options, cwd=tmp_path)

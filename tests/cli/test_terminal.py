@@ -5,7 +5,6 @@ import re
 
 import pytest
 
-from quorate.checker import selection
 from tests.cli import running
 from tests.cli.running import quorate
 from tests.cli.small_inputs import COROSYNC
@@ -21,7 +20,7 @@ class Terminal(io.TextIOWrapper):
 @pytest.fixture
 def terminal(monkeypatch):
     monkeypatch.setattr(running, "_stream", lambda _="": Terminal(io.BytesIO(), encoding="utf-8"))
-    monkeypatch.setattr(selection, "PATIENCE", 0.0)
+    monkeypatch.setattr("quorate.checker.progress.PATIENCE", 0.0)
     monkeypatch.setenv("TERM", "xterm")
     monkeypatch.delenv("NO_COLOR", raising=False)
 

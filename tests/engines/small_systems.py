@@ -4,7 +4,7 @@ import random
 
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.engines import abc, system_search
 from quorate.system import (
     Action,

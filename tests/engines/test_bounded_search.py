@@ -39,7 +39,7 @@ ROOM = System(
 
 
 def test_the_choices_of_a_run_are_the_least_that_break_the_claim():
-    found = bmc.search(ROOM, Always("dark", z3.Not(LIT.term)), 3, lambda: 3600.0)
+    found = bmc.find_shortest(ROOM, Always("dark", z3.Not(LIT.term)), 3, lambda: 3600.0)
     assert isinstance(found, Refuted)
     (step,) = found.trace.steps
     assert step.inputs == {"switch": False, "lamps": 2, "colour": 1}
@@ -58,7 +58,7 @@ def house(*kinds: ActionKind) -> System:
 
 
 def taken(system: System) -> list[str]:
-    found = bmc.search(system, Always("dark", z3.Not(LIT.term)), 3, lambda: 3600.0)
+    found = bmc.find_shortest(system, Always("dark", z3.Not(LIT.term)), 3, lambda: 3600.0)
     assert isinstance(found, Refuted)
     return [step.action for step in found.trace.steps]
 
@@ -91,14 +91,14 @@ def test_one_node_or_neighbours_are_preferred_to_scattered_nodes(
     lit = z3.Or(*(NODES.term == nodes for nodes in lighting))
     cut = Action("cut", ActionKind.FAULT, (), {"lit": lit}, (NODES,))
     system = System("sites", (LIT, rest), (z3.Not(LIT.term), rest.term == 0), (cut,))
-    found = bmc.search(system, Always("dark", z3.Not(LIT.term)), 3, lambda: 3600.0)
+    found = bmc.find_shortest(system, Always("dark", z3.Not(LIT.term)), 3, lambda: 3600.0)
     assert isinstance(found, Refuted)
     assert [step.inputs for step in found.trace.steps] == [{"nodes": told}]
 
 
 def test_a_run_starts_in_the_least_state_that_it_can():
     anywhere = System("any lamps", (LAMPS, COLOUR), (LAMPS.term != 0,), ())
-    found = bmc.search(anywhere, Always("red", COLOUR.term == 0), 0, lambda: 3600.0)
+    found = bmc.find_shortest(anywhere, Always("red", COLOUR.term == 0), 0, lambda: 3600.0)
     assert found.trace.initial == {"lamps": 1, "colour": 1}
 
 
@@ -107,4 +107,4 @@ def test_a_step_that_is_missing_is_found_whichever_input_it_has():
     more = z3.Or(wanted, z3.And(LIT.term, LAMPS.term == 3, SWITCH.term))
     for condition, verdict in ((wanted, HoldsTo), (more, Refuted)):
         claim = possible_whenever("possible", ROOM, {"try": condition})
-        assert isinstance(bmc.search(ROOM, claim, 1, lambda: 3600.0), verdict)
+        assert isinstance(bmc.find_shortest(ROOM, claim, 1, lambda: 3600.0), verdict)

@@ -45,11 +45,11 @@ def test_explicit_search_decides_every_toy(case: Case) -> None:
 @pytest.mark.parametrize("case", TOYS, ids=lambda case: case.name)
 def test_bounded_search_finds_the_shortest_run_of_every_toy(case: Case) -> None:
     depth_bound = 8 if case.shortest is None else case.shortest + 2
-    verdict = bmc.search(case.system, case.claim, depth_bound, hour)
+    verdict = bmc.find_shortest(case.system, case.claim, depth_bound, hour)
     assert verdict_length(verdict) == case.shortest
     if isinstance(verdict, Refuted):
         replay(case.system, verdict.trace, z3.Not(case.claim.formula))
-        one_less = bmc.search(case.system, case.claim, case.shortest - 1, hour)
+        one_less = bmc.find_shortest(case.system, case.claim, case.shortest - 1, hour)
         assert isinstance(one_less, HoldsTo if case.shortest else Unknown)
     else:
         assert verdict == HoldsTo(8, bmc.ENGINE)
@@ -72,7 +72,7 @@ def test_the_engines_agree_with_the_argument(case: ClusterCase) -> None:
     system, claim = of_states(model.system, case.make_property(model))
     proof = prove(system, claim)
     depth = case.searched if case.shortest is None else case.shortest
-    bounded = bmc.search(system, claim, depth, hour)
+    bounded = bmc.find_shortest(system, claim, depth, hour)
     explored = system_search.search(system, claim, depth, hour)
     assert verdict_length(bounded) == verdict_length(explored) == case.shortest
     if case.shortest is not None:
@@ -93,7 +93,7 @@ def test_runs_are_as_short_where_numbers_are_defined_when_they_matter(
     monkeypatch.setattr(unrolling, "SMALL", 0)
     system, claim = of_states(case.model.system, case.make_property(case.model))
     depth = case.searched if case.shortest is None else case.shortest
-    found = bmc.search(system, claim, depth, hour)
+    found = bmc.find_shortest(system, claim, depth, hour)
     if case.shortest is None:
         assert found == HoldsTo(depth, bmc.ENGINE)
     else:

@@ -40,8 +40,8 @@ def test_a_contradictory_start_makes_every_claim_hold_for_induction_and_explicit
 def test_a_contradictory_start_is_given_away_by_a_cover_that_is_never_reached():
     system = nowhere()
     never = Always("never there", z3.Not(system.variable["count"].term == 0))
-    assert bmc.search(system, never, 4, hour) == HoldsTo(4, bmc.ENGINE)
-    assert isinstance(bmc.search(counter(), never, 4, hour), Refuted)
+    assert bmc.find_shortest(system, never, 4, hour) == HoldsTo(4, bmc.ENGINE)
+    assert isinstance(bmc.find_shortest(counter(), never, 4, hour), Refuted)
 
 
 def test_an_action_that_is_never_possible_leads_nowhere():
@@ -50,7 +50,7 @@ def test_an_action_that_is_never_possible_leads_nowhere():
     impossible = action("jump", [count == 6], {"count": count - 3})
     blind = replace(system, actions=(*system.actions[1:], impossible))
     for verdict in (
-        bmc.search(blind, not_at(blind, 1), 6, hour),
+        bmc.find_shortest(blind, not_at(blind, 1), 6, hour),
         system_search.search(blind, not_at(blind, 1), 99, hour),
         induction.prove(blind, not_at(blind, 1), (), hour),
     ):
@@ -61,7 +61,7 @@ def test_a_system_without_actions_has_runs_of_no_step_only():
     system = replace(counter(), actions=())
     assert isinstance(system_search.search(system, not_at(system, 1), 99, hour), Proved)
     assert isinstance(system_search.search(system, not_at(system, 0), 99, hour), Refuted)
-    found = bmc.search(system, not_at(system, 0), 3, hour)
+    found = bmc.find_shortest(system, not_at(system, 0), 3, hour)
     assert isinstance(found, Refuted)
     assert len(found.trace) == 0
 
@@ -83,7 +83,7 @@ def test_a_search_among_the_variables_that_matter_tells_of_all_of_them():
     plain = replace(system, initial=(system.variable["shown"].term == 3, system.initial[1]))
     claim = not_at(plain, 5, "shown")
     assert [v.name for v in cone(plain, claim).system.variables] == ["shown"]
-    found = searched(bmc.search, plain, claim, 4, hour)
+    found = searched(bmc.find_shortest, plain, claim, 4, hour)
     assert isinstance(found, Refuted)
     assert [state["hidden"] for state in found.trace.states] == [3, 5, 7]
     replay(plain, found.trace, z3.Not(claim.formula))
@@ -91,7 +91,7 @@ def test_a_search_among_the_variables_that_matter_tells_of_all_of_them():
 
 def test_a_start_that_ties_what_matters_to_what_does_not_is_kept():
     system = linked()
-    assert searched(bmc.search, system, not_at(system, 0, "shown"), 0, hour) == HoldsTo(
+    assert searched(bmc.find_shortest, system, not_at(system, 0, "shown"), 0, hour) == HoldsTo(
         0, bmc.ENGINE
     )
 
@@ -104,5 +104,5 @@ def test_a_contradictory_start_of_what_does_not_matter_is_seen():
         (shown.term == 0, hidden.term == 0, hidden.term == 1),
         (action("grow", [], {"shown": shown.term + 1, "hidden": hidden.term}),),
     )
-    said = searched(bmc.search, system, not_at(system, 0, "shown"), 1, hour)
+    said = searched(bmc.find_shortest, system, not_at(system, 0, "shown"), 1, hour)
     assert said == Unknown("the search gave up: the initial formulas leave no state", bmc.ENGINE)

@@ -47,7 +47,7 @@ def test_the_searches_find_the_same_shortest_length_and_no_proof_is_refuted(mode
     claim, system = make_property(model), model.system
     explored = system_search.search(system, claim, 5, fuel(STATES))
     depth = len(explored.trace) if isinstance(explored, Refuted) else reached(explored)
-    bounded = bmc.search(system, claim, depth, hour)
+    bounded = bmc.find_shortest(system, claim, depth, hour)
     if isinstance(explored, Refuted):
         assert isinstance(bounded, Refuted)
         assert len(bounded.trace) == depth
@@ -67,9 +67,9 @@ def test_a_search_of_a_large_system_finds_the_same_shortest_length(model, make_p
     """For these, numbers are defined only when they matter, and the first step has the initial
     values."""
     claim, system = make_property(model), model.system
-    plain = bmc.search(system, claim, 2, hour)
+    plain = bmc.find_shortest(system, claim, 2, hour)
     with patch.object(unrolling, "SMALL", 0):
-        large = bmc.search(system, claim, 2, hour)
+        large = bmc.find_shortest(system, claim, 2, hour)
     assert type(plain) is type(large)
     if isinstance(large, Refuted):
         assert len(plain.trace) == len(large.trace)
@@ -93,8 +93,8 @@ def test_what_is_proved_inductive_is_true_of_every_state_that_explicit_search_se
 def test_knowing_the_lemmas_never_changes_what_a_bounded_search_finds(model, make_property):
     claim, system = make_property(model), model.system
     known = induction.inductive(system, system.offered, hour)
-    plain = bmc.search(system, claim, 2, hour)
-    told = bmc.search(system, claim, 2, hour, known)
+    plain = bmc.find_shortest(system, claim, 2, hour)
+    told = bmc.find_shortest(system, claim, 2, hour, known)
     assert type(plain) is type(told)
     if isinstance(plain, Refuted):
         assert len(plain.trace) == len(told.trace)

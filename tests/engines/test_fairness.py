@@ -8,7 +8,8 @@ import networkx as nx
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import decide
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.rebuild import Proof
 from quorate.evidence.certificates.systems import system_of_text
@@ -52,7 +53,7 @@ def eventually(system, goal, *fairness):
 
 
 def decided(system, claim):
-    return Checker(system, lambda: 60.0).decide(claim, 4)
+    return decide(Checker(system, lambda: 60.0), claim, 4)
 
 
 @pytest.mark.slow
@@ -75,7 +76,7 @@ def test_too_little_fairness_is_refuted_by_a_loop_that_more_fairness_excludes(fa
 def test_strong_fairness_is_enough_and_the_proof_is_rebuilt_from_its_texts():
     checker = Checker(BLINKER, lambda: 60.0)
     claim = eventually(BLINKER, SEEN.term, BLINKS, STRONGLY)
-    proof = checker.decide(claim, 4)
+    proof = decide(checker, claim, 4)
     assert (type(proof), proof.engine) == (Proved, "ic3 of lassos")
     stored = system_of_text(checker.stored.text)
     read = property_of(property_data(claim), stored.system)

@@ -11,7 +11,8 @@ import z3
 from hypothesis import HealthCheck, assume, given
 from hypothesis import strategies as st
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import decide
 from quorate.engines import bmc, system_search
 from quorate.evidence.certificates.rebuild import Proof
 from quorate.evidence.certificates.solvers import Z3, recheck
@@ -161,11 +162,11 @@ def test_all_engines_find_the_same(asked: tuple[System, Always]) -> None:
     assume(keeps_to_sorts(system))
     seen = system_search.search(system, claim, 99, hour)
     checker = Checker(system, hour)
-    decided = checker.decide(claim, DEEPEST)
+    decided = decide(checker, claim, DEEPEST)
     if z3.Solver().check(*system.full_initial) == z3.unsat:
         assert isinstance(decided, Unknown)
         return
-    searched = bmc.search(system, claim, DEEPEST, hour)
+    searched = bmc.find_shortest(system, claim, DEEPEST, hour)
     match seen:
         case Refuted(trace=trace):
             for found in (searched, decided):
@@ -199,7 +200,7 @@ def test_a_query_about_steps_is_the_same_to_all(asked: tuple[System, Always]) ->
     assume(keeps_to_sorts(system))
     after = z3.substitute(claim.formula, *((v.term, v.next) for v in system.variables))
     steps = EachStep("steps", {a.name: z3.Implies(claim.formula, after) for a in system.actions})
-    decided = Checker(system, hour).decide(steps, DEEPEST)
+    decided = decide(Checker(system, hour), steps, DEEPEST)
     stays = system_search.search(system, claim, 99, hour)
     begins = z3.Solver()
     begins.add(*system.full_initial, z3.Not(claim.formula))

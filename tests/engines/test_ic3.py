@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import REACH, decide
 from quorate.engines import abc, ic3
 from quorate.evidence.replay import replay_refutation
 from quorate.system import (
@@ -48,7 +49,7 @@ def test_ic3_agrees_with_a_search_of_all_states(search, systems):
 def test_a_claim_that_is_not_inductive_is_proved_and_its_certificate_rechecks():
     system, claim = lock_server(4)
     checker = Checker(system, minute)
-    verdict = checker.decide(claim, 2)
+    verdict = decide(checker, claim, 2)
     assert (type(verdict), verdict.engine) == (Proved, "ic3")
     certified(checker.stored, claim, verdict)
 
@@ -57,8 +58,10 @@ def test_claims_about_steps_and_covers_are_proved_too():
     system, claim = lock_server(3)
     checker = Checker(system, minute)
     step = EachStep("alone", {"to held": system.variable["held"].term == 0})
-    assert isinstance(checker.decide(step, 2), Proved)
-    assert isinstance(checker.reach(Sometimes("two", z3.Not(claim.formula)), (), 2), Proved)
+    assert isinstance(decide(checker, step, 2), Proved)
+    assert isinstance(
+        decide(checker, Sometimes("two", z3.Not(claim.formula)).never, 2, strategy=REACH), Proved
+    )
 
 
 @pytest.mark.slow
@@ -85,7 +88,7 @@ def counter_to_forty():
 
 def test_a_counterexample_beyond_the_depth_bound_is_found_and_shortest():
     system, claim = counter_to_forty()
-    verdict = Checker(system, minute).decide(claim, 3)
+    verdict = decide(Checker(system, minute), claim, 3)
     assert (len(verdict.trace), verdict.shortest) == (40, True)
     replay_refutation(system, verdict.trace, claim)
 

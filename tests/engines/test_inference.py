@@ -5,9 +5,10 @@ from random import Random
 import pytest
 
 from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.inferred import LemmaFinder, OneSize
 from quorate.checker.deciding.portfolio import Engines, Unbounded
+from quorate.checker.deciding.strategies import decide
 from quorate.engines.inference.atoms import Vocabulary
 from quorate.engines.inference.instance import Instance
 from quorate.engines.inference.samples import Simulator
@@ -163,7 +164,7 @@ def decided(nodes, **options):
     grounding = ground(system, {"Node": [f"n{n}" for n in range(nodes)]}, [claim.formula])
     engines = OneSize(LemmaFinder(system, {claim.name: claim}), grounding).engines(Engines())
     checker = Checker(grounding.system, plenty, engines)
-    return checker.decide(Always(claim.name, grounding.formula(claim.formula)), 12)
+    return decide(checker, Always(claim.name, grounding.formula(claim.formula)), 12)
 
 
 @pytest.mark.slow
@@ -185,6 +186,6 @@ def test_lemmas_about_sets_exclude_split_brain_of_five_windows_nodes():
     [guess] = Unbounded().guessers
     lemmas = guess(system, claim, Checker(system, plenty).known, plenty)
     only_induction = Engines(searchers=(), unbounded=None)
-    assert not isinstance(Checker(system, plenty, only_induction).decide(claim, 0), Proved)
+    assert not isinstance(decide(Checker(system, plenty, only_induction), claim, 0), Proved)
     offered = replace(system, lemmas=tuple(lemmas))
-    assert isinstance(Checker(offered, plenty, only_induction).decide(claim, 0), Proved)
+    assert isinstance(decide(Checker(offered, plenty, only_induction), claim, 0), Proved)

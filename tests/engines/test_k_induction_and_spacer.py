@@ -3,8 +3,9 @@
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import Engines, Unbounded
+from quorate.checker.deciding.strategies import decide
 from quorate.engines import integers, system_search
 from quorate.system import Action, Always, Integer, Lemma, Proved, System, Unknown, Variable
 from tests.engines.small_systems import (
@@ -30,7 +31,7 @@ def of_integers(*updates, guard=()):
 def test_a_two_inductive_claim_about_integers_is_proved_and_its_certificate_rechecks():
     system = of_integers({"x": y, "y": x + by}, guard=(by > 0,))
     checker, claim = Checker(system, minute), Always("natural", x >= 0)
-    verdict = checker.decide(claim, 2)
+    verdict = decide(checker, claim, 2)
     assert (type(verdict), verdict.engine) == (Proved, "k-induction")
     certified(checker.stored, claim, verdict)
 
@@ -40,7 +41,7 @@ def test_spacer_proves_a_claim_that_is_k_inductive_for_no_k():
     system = of_integers({"x": x + y, "y": y + z3.BV2Int(COUNT.term), "count": COUNT.term + 1})
     checker, claim = Checker(system, minute), Always("natural", x >= 0)
     assert isinstance(integers.k_induction(system, claim, 0, minute, most_terms=200), Unknown)
-    verdict = checker.decide(claim, 2)
+    verdict = decide(checker, claim, 2)
     assert (type(verdict), verdict.engine) == (Proved, "spacer")
     certified(checker.stored, claim, verdict)
 
@@ -50,7 +51,7 @@ def test_guessed_lemmas_are_used_if_they_hold_and_dropped_otherwise():
     system, claim = of_integers({"x": x + y, "y": y + 1}), Always("natural", x >= 0)
     guesses = (Lemma("right", y >= 0), Lemma("wrong", y <= 5))
     unbounded = Unbounded(guessers=(lambda *_: guesses,), parallel=lambda _: {})
-    verdict = Checker(system, minute, Engines(unbounded=unbounded)).decide(claim, 2)
+    verdict = decide(Checker(system, minute, Engines(unbounded=unbounded)), claim, 2)
     assert [lemma.name for lemma in verdict.invariant] == ["right", "found by k-induction"]
 
 

@@ -5,8 +5,9 @@ import time
 
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import Engines
+from quorate.checker.deciding.strategies import decide
 from quorate.system import (
     Action,
     ActionKind,
@@ -30,7 +31,7 @@ def decided(variable: Variable, first: z3.BoolRef, claim: z3.BoolRef) -> object:
     system = System("large", (variable, READY), (first, READY.term), (action,))
     end = time.monotonic() + 60
     checker = Checker(system, lambda: end - time.monotonic(), Engines(unbounded=None))
-    return checker.decide(Always("claim", claim), 4)
+    return decide(checker, Always("claim", claim), 4)
 
 
 def test_a_first_state_that_millions_of_choices_would_find_is_searched_from_by_the_solver() -> None:

@@ -5,8 +5,9 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import Engines, Unbounded
+from quorate.checker.deciding.strategies import decide
 from quorate.engines import bmc, settling
 from quorate.evidence.replay import replay_refutation
 from quorate.system import Action, ActionKind, Ceases, LeadsTo, Proved, Refuted, System, Unknown
@@ -62,7 +63,7 @@ def test_a_rest_without_the_trigger_refutes_nothing():
 @pytest.mark.parametrize(("blocked_at", "shortest"), [(2, True), (30, False)])
 def test_a_shortest_run_is_preferred_if_it_is_within_the_depth(blocked_at, shortest):
     system, claim = climber(blocked_at)
-    found = Checker(system, patience).decide(claim, 6)
+    found = decide(Checker(system, patience), claim, 6)
     assert isinstance(found, Refuted)
     assert (len(found.trace), found.shortest) == (blocked_at + 2, shortest)
 
@@ -72,12 +73,12 @@ def test_a_claim_that_no_run_could_break_is_refused():
     unfair = replace(claim, calm=("choose",))
     uncounted = Ceases("stops climbing", ("fall",), ("climb",), (HEIGHT.term,))
     for malformed in (unfair, uncounted):
-        found = Checker(system, patience).decide(malformed, 6)
+        found = decide(Checker(system, patience), malformed, 6)
         assert not isinstance(found, Proved)
         assert "the action 'climb' is" in found.reason
 
 
 def test_a_bounded_search_says_why_it_stopped_with_time_left():
     system, claim = climber(TOP)
-    engines = Engines(searchers=(bmc.search,), provers=(), unbounded=Unbounded(most_bits=1))
-    assert "too large" in Checker(system, patience, engines).decide(claim, 1).obstacle
+    engines = Engines(searchers=(bmc.find_shortest,), provers=(), unbounded=Unbounded(most_bits=1))
+    assert "too large" in decide(Checker(system, patience, engines), claim, 1).obstacle

@@ -5,7 +5,11 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.stages import model_lemmas
+from quorate.checker.deciding.strategies import (
+    decide,
+)
 from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.rebuild import Folder
 from quorate.evidence.certificates.solvers import recheck
@@ -31,7 +35,7 @@ def grounded(size, **options):
 
 
 def objection(system, claim):
-    return Checker(system, lambda: 60).acceptor.error_in_proof(claim, Proved(system.offered, ""))
+    return Checker(system, lambda: 60).acceptor.error_in(claim, Proved(system.offered, ""))
 
 
 @pytest.mark.parametrize("rule", Rule)
@@ -59,7 +63,7 @@ def test_a_missing_lemma_is_rejected():
 def test_the_certificate_has_the_laws_and_is_rejected_without_them(tmp_path):
     system, claim = grounded(4)
     checker = Checker(system, lambda: 60)
-    proof = checker.decide(claim, 1)
+    proof = decide(checker, claim, 1)
     assert isinstance(proof, Proved)
     assert proof.engine == "induction"
     files = certificate(checker.stored, SUBJECT, claim, proof, "c/c.json")
@@ -88,5 +92,5 @@ def without_instances(size, version):
 def test_no_split_brain_of_16_nodes_needs_none_of_the_instances_of_the_model(version):
     system, claim = without_instances(16, version)
     checker = Checker(system, lambda: 120)
-    assert isinstance(checker._offered_proof(claim), Proved)
+    assert isinstance(decide(checker, claim, 0, strategy=(model_lemmas,)), Proved)
     assert checker.discharged.has_laws

@@ -507,11 +507,11 @@ def test_a_fault_before_the_trigger_is_allowed():
 def test_a_loop_that_is_found_because_of_a_wrong_choice_is_refused():
     """Whether a fair step is possible depends on all choices, not on the one that is named."""
     silent = with_action("do", choices={})
-    found = searched(bmc.search, silent, DONE, 2, hour)
+    found = searched(bmc.find_shortest, silent, DONE, 2, hour)
     assert isinstance(found, Refuted)
     with pytest.raises(EvidenceError, match="ignores a fair action"):
         replay_refutation(silent, found.trace, DONE)
-    assert searched(bmc.search, SYSTEM, DONE, 4, hour) == HoldsTo(4, "bmc of lassos")
+    assert searched(bmc.find_shortest, SYSTEM, DONE, 4, hour) == HoldsTo(4, "bmc of lassos")
 
 
 # The same of a cluster.
@@ -539,7 +539,7 @@ def known() -> tuple[Lemma, ...]:
 def pending_for_ever() -> Trace:
     """A resource that always reports that it is still coming online (rule R8)."""
     claim = endings.without_ends(endings.completes)(MODEL, "G")
-    found = searched(bmc.search, MODEL.system, claim, 4, hour)
+    found = searched(bmc.find_shortest, MODEL.system, claim, 4, hour)
     assert isinstance(found, Refuted)
     replay_refutation(MODEL.system, found.trace, claim)
     return found.trace

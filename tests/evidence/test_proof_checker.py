@@ -1,14 +1,18 @@
 """The proof checker may decide in bits, but its answers are true of whole numbers."""
 
+import random
+from contextlib import suppress
 from dataclasses import replace
 from itertools import combinations
 
 import pytest
 import z3
 
-from quorate.errors import EvidenceError
-from quorate.evidence import proof_checker
+from quorate.errors import EvidenceError, UnsupportedTermError
+from quorate.evidence import goals, tactics
+from quorate.evidence.abstractions import BitEncoder
 from quorate.evidence.certificates.systems import Obligations
+from quorate.evidence.goals import Goal
 from quorate.evidence.invariants import claim_obligations
 from quorate.evidence.obligation import Discharged, Obligation, Role
 from quorate.evidence.proof_checker import ProofChecker
@@ -37,7 +41,9 @@ def hour() -> float:
 
 def contradicts(asked: ProofChecker, obligation: Obligation) -> bool:
     """Which is seen in bits."""
-    return bool(asked._answer_in_bits(obligation, hour) == z3.unsat)
+    goal = Goal(obligation, asked._encoder, Discharged())
+    asked._tactics._try_in_bits(goal, hour)
+    return goal.answer == "unsat"
 
 
 def accepts(*formulas) -> bool:
@@ -136,7 +142,7 @@ def test_no_more_is_assumed_of_a_number_than_that_it_fits():
 
 def test_only_a_contradiction_in_bits_counts(monkeypatch):
     """A translation that makes everything possible, or takes too long, changes no answer."""
-    monkeypatch.setattr(ProofChecker, "_answer_in_bits", lambda *_: z3.unknown)
+    monkeypatch.setattr(tactics.Tactics, "_try_in_bits", lambda *_: None)
     for formulas in POSSIBLE.values():
         assert not accepts(*formulas)
     assert not accepts(SIZE(X) > 3)
@@ -155,7 +161,7 @@ def pigeons(number: int) -> Obligation:
 
 @pytest.mark.slow
 def test_what_is_not_settled_soon_is_seen_in_bits_all_the_same(monkeypatch):
-    monkeypatch.setattr(proof_checker, "_EASY", 0)
+    monkeypatch.setattr(tactics, "_EASY", 0)
     assert contradicts(ProofChecker(()), pigeons(8))
     assert not contradicts(ProofChecker(()), pigeons(7))
     for formulas in POSSIBLE.values():
@@ -164,13 +170,11 @@ def test_what_is_not_settled_soon_is_seen_in_bits_all_the_same(monkeypatch):
         assert accepts(*formulas)
 
 
-THINGS = 2 * proof_checker._FEW * proof_checker._MOST_PARTS + 1
+THINGS = 2 * tactics._FEW * tactics._MOST_PARTS + 1
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "broken", [None, 0, proof_checker._FEW - 1, proof_checker._FEW, THINGS - 1]
-)
+@pytest.mark.parametrize("broken", [None, 0, tactics._FEW - 1, tactics._FEW, THINGS - 1])
 def test_one_of_many_things_breaks_a_rule_wherever_it_stands(broken):
     """With this many things, the rule is asked in parts."""
     things = [z3.BitVecs(f"has{place} may{place}", 3) for place in range(THINGS)]
@@ -180,9 +184,9 @@ def test_one_of_many_things_breaks_a_rule_wherever_it_stands(broken):
     assert contradicts(ProofChecker(()), asked) == (broken is None)
 
 
-LARGE = Variable("large", Bits(tuple(f"member {place}" for place in range(proof_checker._MANY))))
+LARGE = Variable("large", Bits(tuple(f"member {place}" for place in range(tactics._MANY))))
 COUNT = Definition("count", LARGE, Integer(), z3.Sum([z3.IntVal(1), z3.If(LARGE.term == 0, 0, 4)]))
-U, V, W = (z3.BitVec(name, proof_checker._MANY) for name in "uvw")
+U, V, W = (z3.BitVec(name, tactics._MANY) for name in "uvw")
 OF_LARGE_SETS = {
     "one number of one set": ([U == V, COUNT(U) < COUNT(V)], False),
     "of the last two of several": ([COUNT(U & V) > 0, COUNT(U) < COUNT(V), U == V], False),
@@ -200,7 +204,7 @@ def test_a_contradiction_about_large_sets_is_seen_with_small_sets(formulas, poss
     asked = Obligation(Role.IMPLICATION, "asked", tuple(formulas))
     assert contradicts(ProofChecker((COUNT,)), asked) is not possible
     if not possible:
-        monkeypatch.setattr(ProofChecker, "_functions", None)
+        monkeypatch.setattr(BitEncoder, "congruence", None)
         assert contradicts(ProofChecker((COUNT,)), asked)
 
 
@@ -216,14 +220,14 @@ def test_what_is_possible_in_one_case_is_not_denied():
 
 
 def test_what_is_not_settled_in_time_is_not_seen_in_bits(monkeypatch):
-    monkeypatch.setattr(proof_checker, "_ask", lambda *_: z3.unknown)
+    monkeypatch.setattr(goals, "_ask", lambda *_: "unknown")
     assert not contradicts(ProofChecker(()), pigeons(8))
 
 
 def test_what_has_no_number_is_not_asked_again(monkeypatch):
     """A model of it in bits is one of it as it is written; one with numbers may be none."""
     asked = []
-    monkeypatch.setattr(proof_checker, "_ask", lambda *said: asked.append(said) or z3.sat)
+    monkeypatch.setattr(goals, "_ask", lambda *said: asked.append(said) or "sat")
     for formulas, times in (((X == Y,), 1), ((VALUE(X) == 1,), 2)):
         asked.clear()
         assert not accepts(*formulas)
@@ -243,7 +247,7 @@ def test_a_discharged_obligation_is_not_asked_again(monkeypatch):
     ProofChecker((SIZE,), discharged).check(
         [Obligation(Role.CONSECUTION, "once", (X == Y, X != Y))], hour
     )
-    monkeypatch.setattr(proof_checker, "_ask", None)
+    monkeypatch.setattr(goals, "_ask", None)
     ProofChecker((SIZE,), discharged).check(
         [Obligation(Role.THEOREM, "again", (X != Y, X == Y))], hour
     )
@@ -261,7 +265,7 @@ def test_a_discharged_obligation_says_nothing_of_other_definitions():
 def test_a_discharged_obligation_holds_whatever_the_members_of_sets_are_called(monkeypatch):
     discharged, asked = Discharged(), Obligation(Role.IMPLICATION, "at most three", (SIZE(X) > 3,))
     ProofChecker((SIZE,), discharged).check([asked], hour)
-    monkeypatch.setattr(proof_checker, "_ask", None)
+    monkeypatch.setattr(goals, "_ask", None)
     renamed = replace(SIZE, parameter=Variable("set", Bits(("p", "q", "r"))))
     ProofChecker((renamed,), discharged).check([asked], hour)
 
@@ -272,7 +276,7 @@ NEVER = (X == Y, X != Y)
 def test_obligations_with_one_core_are_discharged_together(monkeypatch):
     asked = ProofChecker(())
     asked.check([Obligation(Role.PROGRESS, "one", (X == 1, *NEVER), core=NEVER)], hour)
-    monkeypatch.setattr(proof_checker, "_ask", None)
+    monkeypatch.setattr(goals, "_ask", None)
     asked.check([Obligation(Role.PROGRESS, "other", (X == 2, *NEVER), core=NEVER)], hour)
 
 
@@ -326,15 +330,15 @@ def test_what_is_seen_in_bits_is_seen_in_whole_numbers_too(rule):
         *claim_obligations(system, claim, system.offered),
     ):
         assert contradicts(asked, obligation) != obligation.written_out
-        assert proof_checker._ask(z3.SimpleSolver(), obligation.formulas, 60.0) == z3.unsat
+        assert goals._ask(z3.SimpleSolver(), obligation.formulas, 60.0) == "unsat"
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("rule", [SHARE, ONLY], ids=lambda rule: rule.mode)
 def test_the_steps_of_many_nodes_are_seen_with_small_sets(rule, monkeypatch):
     """However many nodes there are, nothing else is asked."""
-    monkeypatch.setattr(ProofChecker, "_functions", None)
-    system = Membership(cluster(proof_checker._MANY, rule), run()).system
+    monkeypatch.setattr(BitEncoder, "congruence", None)
+    system = Membership(cluster(tactics._MANY, rule), run()).system
     asked = ProofChecker(system.definitions)
     for obligation in Obligations(system).invariant(system.offered):
         if obligation.role is Role.CONSECUTION:
@@ -348,15 +352,15 @@ def test_the_cases_of_a_hard_step_leave_out_no_value_not_even_one_outside_the_so
     # With such a wide set, an obligation counts as hard from the start.
     possible = (z3.BitVec("wide", 65) != 0, node.term == value)
     step = Obligation(Role.CONSECUTION, "step", possible, inputs=(node,))
-    assert proof_checker._cases(step)
+    assert tactics._cases(step)
     assert not contradicts(ProofChecker(()), step)
     assert contradicts(ProofChecker(()), replace(step, formulas=(*possible, node.term != value)))
 
 
 @pytest.mark.parametrize("undecided", range(3))
 def test_one_undecided_case_prevents_the_proof(monkeypatch, undecided):
-    answers = (z3.unknown if case == undecided else z3.unsat for case in range(3))
-    monkeypatch.setattr(proof_checker, "_ask", lambda *_: next(answers))
+    answers = ("unknown" if case == undecided else "unsat" for case in range(3))
+    monkeypatch.setattr(goals, "_ask", lambda *_: next(answers))
     node = Variable("node", Single(("a",)))
     step = Obligation(Role.CONSECUTION, "step", (z3.BitVec("wide", 65) != 0,), inputs=(node,))
     assert not contradicts(ProofChecker(()), step)
@@ -370,3 +374,50 @@ def test_hiding_large_counters_neither_adds_nor_loses_a_contradiction():
 
     assert not is_contradiction(in_marks(part) != in_marks(whole))
     assert is_contradiction(part == 0, in_marks(part) != 0)
+
+
+def test_tactics_that_do_nothing_prove_nothing(monkeypatch):
+    monkeypatch.setattr(tactics.Tactics, "attack", lambda *_, **__: None)
+    assert not accepts(*NEVER)
+
+
+def test_a_tactic_cannot_pass_a_solver_with_assumptions():
+    solver = z3.Solver()
+    solver.add(X != Y)
+    goal = Goal(Obligation(Role.IMPLICATION, "asked", (X == Y,)), BitEncoder(()), Discharged())
+    with pytest.raises(AssertionError, match="already assumes"):
+        goal.as_written(solver, 60)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", POSSIBLE)
+def test_no_choice_of_a_tactic_discharges_a_satisfiable_obligation(name):
+    rng, solver = random.Random(name), z3.SimpleSolver
+    denial = z3.Not(z3.And(X & Y == Y & X, *NEVER))
+    obligation = Obligation(Role.IMPLICATION, name, (*POSSIBLE[name], denial))
+    goal = Goal(obligation, BitEncoder((SIZE, VALUE)), Discharged())
+    terms = [*NEVER, z3.BoolVal(False), X == 0, denial]
+
+    def some():
+        return rng.sample(terms, rng.randrange(len(terms)))
+
+    def by_subgoal():
+        subgoal = goal.subgoal(some())
+        subgoal.as_written(solver(), 60)
+        goal.by_subgoal(subgoal)
+
+    rules = [
+        by_subgoal,
+        goal.by_earlier_answer,
+        goal.by_earlier_laws,
+        lambda: Goal.together([goal.subgoal(NEVER), goal], solver(), 60),
+        lambda: goal.in_bits(solver(), 60, with_congruence=rng.random() < 0.5),
+        lambda: goal.by_cases(some(), solver, hour),
+        lambda: goal.by_conjuncts(rng.randrange(-1, 4), solver(), hour),
+        lambda: goal.with_free_terms(some(), solver(), 60),
+        lambda: goal.among_few_members(60),
+    ]
+    for rule in rng.sample(2 * rules, 2 * len(rules)):
+        with suppress(UnsupportedTermError):
+            rule()
+        assert not goal.is_discharged

@@ -223,7 +223,7 @@ CLAIM = OUTDATED(MODEL)
 
 @cache
 def found() -> Trace:
-    verdict = bmc.search(MODEL.system, CLAIM, 4, lambda: 3600.0)
+    verdict = bmc.find_shortest(MODEL.system, CLAIM, 4, lambda: 3600.0)
     assert isinstance(verdict, Refuted)
     return verdict.trace
 

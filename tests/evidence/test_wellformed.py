@@ -6,7 +6,8 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import REACH, REFUTE, decide
 from quorate.errors import EvidenceError
 from quorate.evidence.wellformed import WellFormed
 from quorate.system import (
@@ -120,9 +121,9 @@ def test_a_system_that_is_ill_formed_is_unknown_for_every_query(system: System, 
     checker = Checker(system, lambda: 60.0)
     cover = Sometimes("six", COUNT.term == 6)
     for verdict in (
-        checker.decide(CLAIM, 6),
-        checker.refute(CLAIM, 6),
-        checker.reach(cover, ("count",), 6),
+        decide(checker, CLAIM, 6),
+        decide(checker, CLAIM, 6, strategy=REFUTE),
+        decide(checker, cover.never, 6, ("count",), strategy=REACH),
     ):
         assert isinstance(verdict, Unknown)
         assert why in verdict.reason
@@ -162,7 +163,7 @@ CLAIMS: dict[str, tuple[Property, str]] = {
 @pytest.mark.parametrize(("claim", "why"), CLAIMS.values(), ids=CLAIMS)
 def test_a_claim_that_is_ill_formed_is_unknown_for_every_query(claim: Property, why: str) -> None:
     checker = Checker(counter(), lambda: 60.0)
-    for verdict in (checker.decide(claim, 6), checker.refute(claim, 6)):
+    for verdict in (decide(checker, claim, 6), decide(checker, claim, 6, strategy=REFUTE)):
         assert isinstance(verdict, Unknown)
         assert why in verdict.reason
 

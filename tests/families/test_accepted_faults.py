@@ -9,12 +9,14 @@ import pytest
 import quorate
 from quorate.checker.claim import Acceptance
 from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.shared_answers import SharedAnswers
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultScope
 from quorate.checker.installed import family_named
 from quorate.checker.property_types import fault_kind
 from quorate.checker.query import Query, QueryKind
-from quorate.checker.selection import Selection, SharedAnswers, solve
+from quorate.checker.selection import Selection
 from quorate.checker.single_faults import fault_actions, fault_in, restricted
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.errors import Place

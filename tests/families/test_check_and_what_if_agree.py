@@ -12,9 +12,10 @@ from random import Random
 import pytest
 
 import quorate
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
 from quorate.checker.installed import family_named
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.report.text.what_if import FinalStep
 from tests.families.corosync import clusters
 from tests.families.proxmox import configs

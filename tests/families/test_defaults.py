@@ -7,9 +7,10 @@ import z3
 
 from quorate.analysis.fixes import find_advice
 from quorate.checker.claim import Expectation, SideCondition
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Edit, Loaded
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.report.reports import Checked
 from quorate.system import Ceases, Sometimes, Unknown
 from tests.families.store import Store, StoreFamily

@@ -17,10 +17,12 @@ from quorate.analysis.changes.revision import Revision
 from quorate.analysis.designs import tabulated
 from quorate.analysis.fixes import first_fix
 from quorate.checker.data_loss import DataLoss
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
 from quorate.checker.installed import family_named
+from quorate.checker.progress import Progress
 from quorate.checker.results import Mark
-from quorate.checker.selection import Progress, Selection, solve
+from quorate.checker.selection import Selection
 from quorate.checker.waits import time_range
 from quorate.families.kit.cluster import Link
 from quorate.families.proxmox.config import Replication

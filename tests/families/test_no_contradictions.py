@@ -15,10 +15,11 @@ from hypothesis import strategies as st
 import quorate
 from quorate.analysis.inputs import read_inputs
 from quorate.checker.cross_check import cross_checked, objections
+from quorate.checker.deciding.solve import solve
 from quorate.checker.objectives import takeovers_of
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.families.kit.takeovers import with_simulated
 from quorate.report.faults import answers_to, single_faults
 from quorate.system import Unknown

@@ -26,7 +26,8 @@ from xml.etree import ElementTree as ET
 
 import networkx
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import decide
 from quorate.errors import InputError
 from quorate.families.pacemaker.claims import claims_of, why_unknown
 from quorate.families.pacemaker.fencing.rules import fencing_of
@@ -494,7 +495,7 @@ def held_back_by(scheduler, key):
 def is_proved(claim):
     model = claim.scenario.model()
     checker, asked = Checker(model.system, lambda: 120), claim.make_property(model)
-    return isinstance(checker.decide(asked, claim.depth_bound, claim.shown_along), Proved)
+    return isinstance(decide(checker, asked, claim.depth_bound, claim.shown_along), Proved)
 
 
 @dataclass

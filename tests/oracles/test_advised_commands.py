@@ -9,9 +9,10 @@ from xml.etree import ElementTree
 import pytest
 
 from quorate.checker.comparison import by_title
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import ByHand
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.families.pacemaker.advice.edits import edits_of
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.readers.files import read_cib

@@ -9,8 +9,9 @@ import pytest
 
 import quorate
 from quorate.checker.comparison import by_title
+from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.families.pacemaker.family import Pacemaker
 
 pytestmark = pytest.mark.skipif(

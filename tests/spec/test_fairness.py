@@ -7,7 +7,8 @@ from contextlib import nullcontext
 import pytest
 
 import quorate as q
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import decide
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.errors import EvidenceError
@@ -129,7 +130,7 @@ def holds_in_every_engine(model):
         plain.check("ok", 60)
     if not model.not_compiled("ok"):
         claim = model.property_of("ok")
-        verdict = Checker(model.system, countdown(60)).decide(claim, 12)
+        verdict = decide(Checker(model.system, countdown(60)), claim, 12)
         assert isinstance(verdict, Proved if holds else Refuted), verdict
         if not holds:
             model.confirm(verdict.trace, claim)

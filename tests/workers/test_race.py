@@ -12,8 +12,9 @@ from pathlib import Path
 import psutil
 import pytest
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import Engines, Unbounded
+from quorate.checker.deciding.strategies import decide
 from quorate.engines import ic3
 from quorate.system import HoldsTo, Proved, Unknown
 from quorate.workers.pool import map_unordered
@@ -71,7 +72,7 @@ def test_a_crash_an_error_and_too_much_memory_leave_the_other_engines_running():
 def decided(engines):
     unbounded = Unbounded(quick=lambda _: {}, parallel=lambda _: engines)
     system, claim = lock_server(3)
-    verdict = Checker(system, minute, Engines(unbounded=unbounded)).decide(claim, 1)
+    verdict = decide(Checker(system, minute, Engines(unbounded=unbounded)), claim, 1)
     return type(verdict), verdict.engine
 
 

@@ -87,6 +87,15 @@ def _add_old_names(module: ModuleType) -> None:
         module.__class__ = _OldPackage
 
 
+def _adopt(module: ModuleType, name: str) -> None:
+    """Give an old name its own binding or subclass, so that today's code stays unwrapped."""
+    if name not in vars(module) and hasattr(module, name):
+        today = getattr(module, name)
+        if isinstance(today, type):
+            today = type(name, (today,), {"__module__": module.__name__})
+        setattr(module, name, today)
+
+
 class _OldPackage(ModuleType):
     def __setattr__(self, name: str, value: object) -> None:
         # Importing an old submodule must not hide a function of its name. `__getattr__` finds it.
@@ -126,11 +135,14 @@ class _Loader:
     def exec_module(self, module: ModuleType) -> None:
         if self._real is not None:
             self._real.exec_module(module)
+        if _is_old(module.__name__):
+            _add_old_names(module)
         # An entry whose target is gone fails a test. It must not stop today's module from loading.
         for name, renamed in ARGUMENTS.get(module.__name__, {}).items():
             class_name, _, function = name.rpartition(".")
+            _adopt(module, class_name or function)
             owner = vars(module).get(class_name) if class_name else module
-            if owner is not None and function in vars(owner):
+            if hasattr(owner, function):
                 add_old_arguments(owner, function, renamed)
         for name, renamed in ATTRIBUTES.get(module.__name__, {}).items():
             if name in vars(module):
@@ -139,5 +151,3 @@ class _Loader:
             if name in vars(module):
                 donors = import_module(f"{__name__}.restored")
                 restore_members(vars(module)[name], getattr(donors, donor))
-        if _is_old(module.__name__):
-            _add_old_names(module)

@@ -7,7 +7,7 @@ import dataclasses
 import enum
 from collections.abc import Callable, Mapping
 from functools import wraps
-from inspect import isfunction
+from inspect import getattr_static, isfunction
 from typing import Any
 
 
@@ -16,7 +16,7 @@ def add_old_arguments(owner: object, name: str, renamed: Mapping[str, str]) -> N
     spelling that is a number is a position, of what is now a keyword."""
     positions = {int(old): new for old, new in renamed.items() if old.isdigit()}
     first = min(positions, default=None)
-    member = vars(owner)[name]
+    member = getattr_static(owner, name)
     is_wrapped = isinstance(member, classmethod | staticmethod)
     function = member.__func__ if is_wrapped else member
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import tomlkit
 
-from quorate.analysis.check import Show, check_each
+from quorate.analysis.check import Show, check_inputs
 from quorate.analysis.discovery.footprint import companions_of
 from quorate.analysis.discovery.found import Found, database_of, settings_text
 from quorate.analysis.discovery.loading import PROJECT_FILE
@@ -20,6 +20,7 @@ from quorate.analysis.discovery.search import Scan
 from quorate.analysis.discovery.survey import anchor_of, listed, unlisted
 from quorate.analysis.discovery.tree import git
 from quorate.analysis.examples import gate_file, with_source
+from quorate.analysis.inputs import Inputs
 from quorate.analysis.schemas import write_with_schema
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.family import Loaded
@@ -82,7 +83,7 @@ def adopt(root: Path, progress: Show, source: str | None = None) -> Adoption:
     loaded = [*filter(None, (one.loaded for one in clusters))]
     checked = [
         replace(one, loaded=replace(one.loaded, is_baseline=bool(one.report.exit_code)))
-        for one in check_each(loaded, (), None, None, progress, plain=True)
+        for one in check_inputs(Inputs(loaded), progress=progress, plain=True).clusters
     ]
     baselines = {one.loaded.listed_as: one.report.mark for one in checked if one.report.exit_code}
     entries = [replace(e, is_baseline=e.name in baselines) for c in clusters if (e := c.entry)]

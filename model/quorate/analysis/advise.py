@@ -6,7 +6,7 @@ from quorate.analysis.fixes import find_advice
 from quorate.analysis.inputs import read_one
 from quorate.checker.advice import Advice
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Progress
+from quorate.checker.progress import Progress
 
 
 def advise(

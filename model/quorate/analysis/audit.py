@@ -19,6 +19,7 @@ from quorate.analysis.discovery.loading import PROJECT_FILE, AnyPath
 from quorate.analysis.discovery.survey import Survey
 from quorate.checker.causes import replay_query
 from quorate.checker.cross_check import cross_checked
+from quorate.checker.deciding.solve import solve
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.installed import families
@@ -26,9 +27,10 @@ from quorate.checker.model import Causes
 from quorate.checker.notes import Note
 from quorate.checker.objectives import Estimate
 from quorate.checker.parallel.run import Limits, run
+from quorate.checker.progress import Progress
 from quorate.checker.query import Query
 from quorate.checker.results import Mark, Outcome, Result
-from quorate.checker.selection import Progress, Selection, solve
+from quorate.checker.selection import Selection
 from quorate.checker.single_faults import fault_actions
 from quorate.errors import InputError, Place
 from quorate.families.deployment.compose.recognition import variants_among

@@ -1,6 +1,6 @@
 """Checks the properties of clusters and specs."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Mapping, Sequence, Set
 from dataclasses import replace
 from os import PathLike
 from pathlib import Path
@@ -11,14 +11,16 @@ from quorate.analysis.inputs import Inputs, StatusOnlyError, read_inputs, snapsh
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
 from quorate.checker.cross_check import cross_checked
+from quorate.checker.deciding.solve import solve, solve_together
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
 from quorate.checker.model import Subject
 from quorate.checker.objectives import Estimate
 from quorate.checker.parallel.run import InProcessLimits, Limits
+from quorate.checker.progress import Progress
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Mark, Run
-from quorate.checker.selection import Progress, Selection, VariantSelection, solve, solve_together
+from quorate.checker.selection import Selection, VariantSelection
 from quorate.checker.shared_causes import shared_causes
 from quorate.checker.spec_classes import load_class
 from quorate.checker.specs.files import Settings, Sizes
@@ -41,8 +43,8 @@ Show: TypeAlias = Callable[[str], object]
 """A callback that receives a progress line about once a second, and an empty line at the end."""
 
 
-def ignore(_: str) -> None:
-    """Shows no progress."""
+def ignore(_: object) -> None:
+    """The callback that does nothing."""
 
 
 def check(
@@ -89,10 +91,68 @@ def check(
             )
         elif supplement is not None:
             raise InputError("a spec has no settings file; remove the supplement")
-        loaded = [*inputs.loaded, *classes]
-        checks = check_each(loaded, claims, output, limits, progress, mutants=mutants, fixes=fixes)
-        clusters = [*checks]
-    drawn = draw_first(clusters, file) if file else None
+        inputs = replace(inputs, loaded=[*inputs.loaded, *classes])
+        return check_inputs(
+            inputs, claims, output, limits, progress, diagram=file, mutants=mutants, fixes=fixes
+        )
+
+
+def check_inputs(
+    inputs: Inputs,
+    claims: Sequence[str] = (),
+    output: AnyPath | None = None,
+    limits: Limits | None = None,
+    progress: Show = ignore,
+    *,
+    diagram: DiagramFile | None = None,
+    explain: bool = False,
+    plain: bool = False,
+    mutants: bool = False,
+    fixes: bool = True,
+    before_fix: Callable[[CheckReport], object] = ignore,
+    after_cluster: Callable[[CheckReport], object] = ignore,
+) -> CheckReport:
+    """Check inputs that have been read. This is the work of both `check` and its command.
+
+    Set `explain` to save time if you will read every counterexample. `plain` omits generic
+    properties, and lets the traces of covers vary between runs. The callbacks receive the report so
+    far: before the search for a failing cluster's fix, and when a cluster is done.
+    """
+    clusters = list[Checked]()
+
+    def report_with(latest: Checked) -> CheckReport:
+        return CheckReport([*clusters, latest], unreadable=inputs.unreadable)
+
+    def preview(failing: Checked) -> None:
+        before_fix(report_with(failing))
+
+    with renderer(wanted=output is not None) as render:
+        writer = ArtifactWriter(optional_path(output), render)
+        writer.ready()
+        names = (claims,) if isinstance(claims, str) else tuple(claims)
+        every = inputs.loaded if names else [*map(_without_guesses, inputs.loaded)]
+        selections = [
+            Selection.of(loaded, () if loaded.family is STATUS_ONLY else names, plain=plain)
+            for loaded in every
+        ]
+        for selection in selections:
+            # A wrong name is reported before any work is done.
+            selection.queries()
+        for loaded, selection, called in zip(every, selections, file_labels(every), strict=True):
+            with keeping_workers():
+                checked = check_loaded(
+                    loaded, selection, limits, Progress(progress), writer, called, explain=explain
+                )
+                checked = replace(checked, skips_fixes=not fixes)
+                checked = with_fix(checked, limits, progress, preview)
+            writer.draw_fixes(checked)
+            if mutants:
+                notes = unneeded_guards(selection, checked.results, limits, Progress(progress))
+                noted = replace(checked.loaded, notes=(*checked.loaded.notes, *notes))
+                checked = replace(checked, loaded=noted)
+            after_cluster(report_with(checked))
+            clusters.append(checked)
+    drawn = _draw_first(clusters, diagram) if diagram else None
     return CheckReport(clusters, unreadable=inputs.unreadable, diagram=drawn, gaps=inputs.gaps)
 
 
@@ -103,7 +163,7 @@ def _limits_for_classes(limits: Limits) -> Limits:
     return limits if start_method().inherits else InProcessLimits(limits.seconds)
 
 
-def draw_first(clusters: Sequence[Checked], file: DiagramFile) -> Diagram:
+def _draw_first(clusters: Sequence[Checked], file: DiagramFile) -> Diagram:
     """Draw the first failure. A property that the user selected is drawn even if it passes."""
     candidates = [
         (checked, result)
@@ -170,52 +230,6 @@ def _without_guesses(loaded: Loaded[Any]) -> Loaded[Any]:
     return loaded
 
 
-def check_each(
-    every: Sequence[Loaded[Any]],
-    claims: Sequence[str],
-    output: AnyPath | None,
-    limits: Limits | None,
-    progress: Show,
-    *,
-    explain: bool = False,
-    plain: bool = False,
-    mutants: bool = False,
-    fixes: bool = True,
-    preview: Callable[[Checked], object] = lambda _: None,
-) -> Iterator[Checked]:
-    """Run `check`, yielding each cluster's results as soon as they are ready.
-
-    Set `explain` to save time if you will read every counterexample. `plain` omits generic
-    properties, and lets the traces of covers vary between runs. `preview` receives a failing
-    cluster's results before the search for its fix begins.
-    """
-    with renderer(wanted=output is not None) as render:
-        writer = ArtifactWriter(optional_path(output), render)
-        writer.ready()
-        names = (claims,) if isinstance(claims, str) else tuple(claims)
-        every = every if names else [*map(_without_guesses, every)]
-        selections = [
-            Selection.of(loaded, () if loaded.family is STATUS_ONLY else names, plain=plain)
-            for loaded in every
-        ]
-        for selection in selections:
-            # A wrong name is reported before any work is done.
-            selection.queries()
-        for loaded, selection, called in zip(every, selections, file_labels(every), strict=True):
-            with keeping_workers():
-                checked = check_loaded(
-                    loaded, selection, limits, Progress(progress), writer, called, explain=explain
-                )
-                checked = replace(checked, skips_fixes=not fixes)
-                checked = with_fix(checked, limits, progress, preview)
-            writer.draw_fixes(checked)
-            if mutants:
-                notes = unneeded_guards(selection, checked.results, limits, Progress(progress))
-                noted = replace(checked.loaded, notes=(*checked.loaded.notes, *notes))
-                checked = replace(checked, loaded=noted)
-            yield checked
-
-
 def check_titles(loaded: Loaded[Any], titles: Set[str]) -> Checked:
     """Check some properties as a complete check would. Selecting one does not require it."""
     selection = Selection.of(loaded)
@@ -230,7 +244,7 @@ def with_fix(
     checked: Checked,
     limits: Limits | None = None,
     progress: Show = ignore,
-    preview: Callable[[Checked], object] = lambda _: None,
+    preview: Callable[[Checked], object] = ignore,
 ) -> Checked:
     """If a cluster fails, add the first verified fix as `advice`, or why none was found.
 

@@ -29,8 +29,8 @@ from quorate.analysis.inputs import read_one, read_surveyed
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.parallel.run import Limits
+from quorate.checker.progress import Progress
 from quorate.checker.results import Mark
-from quorate.checker.selection import Progress
 from quorate.errors import InputError, Place
 from quorate.report.comparison import ClusterChange, CompareReport, Regression
 from quorate.report.excerpts import Vocabulary

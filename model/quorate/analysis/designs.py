@@ -11,8 +11,8 @@ from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.inputs import read_each
 from quorate.checker.layout import Layout
 from quorate.checker.parallel.run import Limits
+from quorate.checker.progress import Progress
 from quorate.checker.query import QueryKind
-from quorate.checker.selection import Progress
 from quorate.errors import InputError
 from quorate.report.designs import Design, DesignTable, site_title
 from quorate.report.files.writing import refuse_foreign, refuse_unwritable_file, write_sealed

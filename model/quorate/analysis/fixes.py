@@ -13,9 +13,10 @@ from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
 from quorate.checker.objective_advice import with_objectives
 from quorate.checker.parallel.run import Limits
+from quorate.checker.progress import Progress
 from quorate.checker.qualifiers import Qualifier, why_unproved
 from quorate.checker.results import Mark, Result
-from quorate.checker.selection import Progress, Selection
+from quorate.checker.selection import Selection
 from quorate.workers.pool import keeping_workers
 
 _LEAST_QUERIES, _MOST_CHECKS = 100, 4

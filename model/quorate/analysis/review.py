@@ -16,7 +16,8 @@ from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.family import Loaded
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Progress, Selection
+from quorate.checker.progress import Progress
+from quorate.checker.selection import Selection
 from quorate.checker.specs.files import Settings, Sizes, SpecScenario
 from quorate.checker.takeovers import Takeover
 from quorate.errors import InputError

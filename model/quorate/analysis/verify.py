@@ -9,9 +9,11 @@ from quorate.analysis.check import Show, file_labels, ignore
 from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.checker.claim import Claim
 from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.deciding.solve import solve
 from quorate.checker.files import require_input
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Progress, Selection, solve
+from quorate.checker.progress import Progress
+from quorate.checker.selection import Selection
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.guards import unneeded_guards
 from quorate.errors import InputError

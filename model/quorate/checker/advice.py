@@ -11,14 +11,17 @@ from quorate.checker.budget import NO_TIME, Budget
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.cross_check import cross_checked
+from quorate.checker.deciding.shared_answers import SharedAnswers
+from quorate.checker.deciding.solve import solve
 from quorate.checker.failures import attempted
 from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
 from quorate.checker.objectives import takeovers_of
 from quorate.checker.parallel.run import Limits
+from quorate.checker.progress import Progress
 from quorate.checker.qualifiers import Qualifier, qualifiers
 from quorate.checker.query import QueryKind
 from quorate.checker.results import IMPORTER, Outcome, Result
-from quorate.checker.selection import Progress, Selection, SharedAnswers, solve
+from quorate.checker.selection import Selection
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED, Place
 from quorate.system import Trace, Unknown
 from quorate.text import escaped, without_credentials

@@ -18,11 +18,13 @@ from quorate.checker.advice import (
 )
 from quorate.checker.comparison import Comparison, by_title
 from quorate.checker.data_loss import DataLoss
+from quorate.checker.deciding.shared_answers import SharedAnswers
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Edit, Loaded
 from quorate.checker.layout import Mappable
 from quorate.checker.objectives import Estimate
 from quorate.checker.results import Mark, Result
-from quorate.checker.selection import Selection, SharedAnswers, solve
+from quorate.checker.selection import Selection
 from quorate.checker.takeovers import DATA_LOSS, RIDE_OUT, TAKEOVER
 from quorate.checker.waits import duration
 from quorate.errors import Place

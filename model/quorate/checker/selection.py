@@ -1,39 +1,24 @@
-"""Selects the claims to decide about a configuration, and decides them."""
+"""Selects the claims to decide about a configuration, and marks the accepted results."""
 
 import re
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
-from itertools import islice
-from time import monotonic
 from typing import Any, Self
 
 from quorate.checker.claim import Acceptance, Claim, Expectation
-from quorate.checker.deciding.accept import by_equivalence, by_generalisation
-from quorate.checker.deciding.completion import complete_results, explained, with_earned_limit
-from quorate.checker.failures import Failed, attempted
+from quorate.checker.deciding.completion import complete_results, with_earned_limit
 from quorate.checker.family import Family, Loaded
-from quorate.checker.fault_scope import FaultScope, SingleFault, quoted
+from quorate.checker.fault_scope import quoted
 from quorate.checker.note_types import Doubt
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries
-from quorate.checker.parallel.run import Limits, run
-from quorate.checker.query import SHOWN_COVER, ProofFound, Query, QueryKind, queries_about
+from quorate.checker.query import SHOWN_COVER, Query, QueryKind, queries_about
 from quorate.checker.results import IMPORTER, Result
-from quorate.checker.single_faults import divided, fault_actions, fault_in, restricted
-from quorate.checker.specs.translations import left_for_search
+from quorate.checker.single_faults import divided
 from quorate.errors import InputError
 from quorate.evidence.certificates.manifest import COVER
-from quorate.system import Refuted, Unknown
-from quorate.text import escaped, written
-
-PATIENCE = 1.0
-"""Seconds before any progress is reported."""
-
-MOST_LISTED = 8
-"""How many accepted properties get a list of their faults, and how long each list can be. Every
-fault in a list costs one more query."""
+from quorate.system import Unknown
+from quorate.text import written
 
 _MANY = re.compile(r"(?P<name>\S+) of (all )?\d+ groups")
 _UNKNOWN = re.compile(r"\d+ (claims|properties)( of (\d+ groups|(?P<group>.+)))?")
@@ -223,45 +208,6 @@ class VariantSelection(Selection):
         return [claim for claim in claims if is_called(claim, [*(self.only or self.names)])]
 
 
-@dataclass(frozen=True)
-class _OtherFaults:
-    """Asks whether claims, given by title, have a counterexample without the `excluded` faults."""
-
-    selection: Selection
-    excluded: Mapping[str, tuple[SingleFault, ...]]
-
-    def queries(self) -> Sequence[Query]:
-        return [
-            Query(restricted(claim, FaultScope(faults, excludes=True)), QueryKind.CLAIM)
-            for claim in self.selection.claims()
-            if (faults := self.excluded.get(claim.title))
-        ]
-
-
-def _with_accepted_faults(
-    selection: Selection, results: list[Result], limits: Limits
-) -> list[Result]:
-    """List the faults that each entry without a `fault` covers, by excluding one after another."""
-    broad = (r for r in results if r.accepted and not r.claim.fault and fault_actions(r.claim))
-    listed = {result.title: result for result in islice(broad, MOST_LISTED)}
-    latest = [*listed.values()]
-    while latest:
-        excluded = {}
-        for result in latest:
-            title, scope = result.title, result.claim.fault_scope
-            known, trace = listed[title].accepted_faults, result.counterexample
-            if trace is None:
-                listed[title] = replace(listed[title], lists_all_faults=not result.is_undecided)
-            elif len(known) < MOST_LISTED and (fault := fault_in(result.claim, trace)):
-                listed[title] = replace(listed[title], accepted_faults=(*sorted({*known, fault}),))
-                if scope is None or scope.allows(fault):
-                    excluded[title] = (*(scope.faults if scope else ()), fault)
-        source = _OtherFaults(selection, excluded)
-        answers = run(source.queries(), limits, certify=False, source=source) if excluded else ()
-        latest = complete_results([*answers], selection.doubts)
-    return [listed.get(result.title, result) for result in results] if listed else results
-
-
 def _unused(acceptance: Acceptance, notes: Sequence[Note]) -> Note:
     if not acceptance.note:
         group = f" for {acceptance.group!r}" if acceptance.group else ""
@@ -301,179 +247,3 @@ def _bare(name: str) -> str:
     bare = name.strip().removesuffix(SHOWN_COVER).removesuffix(COVER)
     many = _MANY.fullmatch(bare)
     return many["name"] if many is not None else bare
-
-
-@dataclass
-class Progress:
-    """Gives `show` a line about the work whenever there is news, and an empty one after it. There
-    is no thread for this: whoever waits for workers calls `waiting` at least once a second."""
-
-    show: Callable[[str], object] = lambda _: None
-    unit: str = "queries"
-    total: int = 0
-    done: int = 0
-    started: float = field(default_factory=monotonic)
-    engines: Sequence[str] = ()
-    _work: str = field(default="", init=False, repr=False)
-
-    def running(self, engines: Sequence[str]) -> None:
-        """Records the engines that work on the first query of the next `waiting` call."""
-        self.engines = engines
-
-    def waiting(self, queries: Sequence[Query]) -> None:
-        seconds = monotonic() - self.started
-        if seconds >= PATIENCE:
-            first = escaped(queries[0].claim.title) if queries else "the end"
-            first += f" ({', '.join(self.engines)})" if queries and self.engines else ""
-            more = f" and {len(queries) - 1} more" if len(queries) > 1 else ""
-            count = f"{self.done} of {self.total} {self.unit}"
-            label = f"{self._work}: " if self._work else ""
-            self.show(f"{label}{count}, {seconds:.0f} s, waiting for {first}{more}")
-
-    @contextmanager
-    def doing(self, work: str = "") -> Iterator[None]:
-        """Labels the lines until the block ends. Without `work`, an outer label stays."""
-        outer = self._work
-        self._work = work or outer
-        self.show(self._work)
-        try:
-            yield
-        finally:
-            self._work = outer
-            self.show(outer)
-
-
-class SharedAnswers:
-    """Answers about some configurations of one family, for others that ask the same. A run is in
-    the names of its own query, so only that gets it."""
-
-    def __init__(self, family: Family[Any]) -> None:
-        self._family = family
-        self._results: dict[Hashable, Result] = {}
-
-    def _symmetry_class(self, query: Query) -> Hashable:
-        key = attempted(self._family.symmetry_class, query.claim)
-        return query if key is None or isinstance(key, Failed) else (query.kind, key)
-
-    def add(self, result: Result) -> None:
-        query, answer = result.query, result.answer
-        if query.mutant is None and isinstance(answer, ProofFound | Refuted):
-            self._results[query] = result
-            if isinstance(answer, ProofFound):
-                self._results[self._symmetry_class(query)] = result
-
-    def get(self, query: Query) -> Result | None:
-        if query.mutant is not None:
-            return None
-        known = self._results.get(query) or self._results.get(self._symmetry_class(query))
-        if known is None:
-            return None
-        answer = by_equivalence(query, known.query, known.answer)
-        return Result(query, answer, 0.0, {}, situation=known.situation)
-
-
-@dataclass(frozen=True)
-class _WithoutCompiler:
-    """The queries at some places of a source, each with its spec's disagreement with CPython."""
-
-    source: JoinedQueries
-    disagreements: Mapping[int, str]
-
-    def queries(self) -> Sequence[Query]:
-        every = self.source.queries()
-        return [replace(every[n], disagreement=text) for n, text in self.disagreements.items()]
-
-
-def _searched_again(
-    source: JoinedQueries, results: list[Result], limits: Limits, progress: Progress
-) -> list[Result]:
-    """Let the explicit search replace the proofs that a disagreement withdraws."""
-    if not (left := left_for_search(results)):
-        return results
-    places = {place: left[query] for place, query in enumerate(source.queries()) if query in left}
-    again = _WithoutCompiler(source, places)
-    searched = run(again.queries(), limits, certify=False, source=again, watch=progress.waiting)
-    return [*(result for result in results if result.query not in left), *searched]
-
-
-def solve(
-    selection: Selection,
-    limits: Limits,
-    progress: Progress | None = None,
-    *,
-    certify: bool = False,
-    explain: bool = False,
-    shared: SharedAnswers | None = None,
-) -> list[Result]:
-    """The results of the selection, in order. With `certify`, proofs have their certificates. With
-    `explain`, the causes of counterexamples are searched while the workers go on. What is
-    `shared` already is not asked again, and new answers are added there."""
-    return solve_together(
-        [selection], limits, progress, certify=certify, explain=explain, shared=shared
-    )[0]
-
-
-def solve_together(
-    selections: Sequence[Selection],
-    limits: Limits,
-    progress: Progress | None = None,
-    *,
-    certify: bool = False,
-    explain: bool = False,
-    shared: SharedAnswers | None = None,
-) -> list[list[Result]]:
-    """Solves all selections as `solve` does, with shared workers that reuse their proofs."""
-    source = JoinedQueries(tuple(selections))
-    progress, queries = progress or Progress(), source.queries()
-    progress.total += len(queries)
-    answered: list[Result] = []
-
-    def decide(places: Sequence[int]) -> None:
-        chosen = [queries[place] for place in places]
-        part = ChosenQueries(source, tuple(places), tuple(query.title for query in chosen))
-        arriving = run(
-            chosen,
-            limits,
-            certify=certify,
-            source=part,
-            watch=progress.waiting,
-            engines=progress.running,
-        )
-        for result in explained(arriving) if explain else arriving:
-            answered.append(result)
-            progress.done += 1
-            if shared:
-                shared.add(result)
-
-    def stage(query: Query) -> int:
-        """A claim waits for a more general one, unless that waits for it. A certificate, though,
-        needs a proof of the claim itself."""
-        smaller, general = query.claim.unless_refuted, query.claim.follows_from
-        if general is not None and not certify and general.unless_refuted != query.claim:
-            return 2
-        return 0 if smaller is None else 1
-
-    with progress.doing():
-        for now in sorted({0, *map(stage, queries)}):
-            refuted = {result.claim for result in answered if result.counterexample is not None}
-            answers = {result.claim: result.answer for result in answered if result.is_claim}
-            places = []
-            for place, query in ((p, q) for p, q in enumerate(queries) if stage(q) == now):
-                if query.claim.unless_refuted in refuted:
-                    progress.total -= 1
-                elif now == 2 and (proof := by_generalisation(query, answers)):
-                    answered.append(Result(query, proof, 0.0, {}))
-                    progress.done += 1
-                elif shared and (known := shared.get(query)):
-                    answered.append(known)
-                    progress.done += 1
-                else:
-                    places.append(place)
-            if places:
-                decide(places)
-        answered = _searched_again(source, answered, limits, progress)
-    completed = ((selection, selection.completed(answered)) for selection in selections)
-    return [
-        _with_accepted_faults(selection, results, limits) if selection.by_user else results
-        for selection, results in completed
-    ]

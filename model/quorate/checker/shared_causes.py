@@ -6,11 +6,12 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from quorate.checker.claim import Claim
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
 from quorate.checker.notes import Note
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark, Result
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.errors import Place
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from quorate.analysis.check import check_each, draw_first, read_for_check
+from quorate.analysis.check import check_inputs, read_for_check
 from quorate.analysis.discovery.loading import project_file_for
 from quorate.analysis.inputs import Inputs, read_changed
 from quorate.checker.parallel.run import Limits
@@ -202,13 +202,19 @@ def check(
     def run(decided: Callable[[int], object]) -> int:
         formats.ready(inputs)
         printer = Printer(leaves_files=bool(output or diagram or formats.wanted) or is_annotated())
-        clusters, preview = list[Checked](), Preview()
+        preview = Preview()
         status = StatusLine(shown=not (as_json or quiet)).write
 
-        def show_failures(checked: Checked) -> None:
+        def show_failures(so_far: CheckReport) -> None:
             if sys.stdout.isatty() and sys.stderr.isatty() and not (as_json or quiet):
-                decided(CheckReport([*clusters, checked], unreadable=read.unreadable).exit_code)
-                preview.show(summary.headlines(checked.report))
+                decided(so_far.exit_code)
+                preview.show(summary.headlines(so_far.clusters[-1].report))
+
+        def show_cluster(so_far: CheckReport) -> None:
+            preview.erase()
+            decided(so_far.exit_code)
+            if not as_json:
+                printer.lines(lines(so_far.clusters[-1], read))
 
         with publishing_errors(formats, as_json=as_json), diagram_file(diagram, inputs) as file:
             if changed and not (supplement or settings):
@@ -216,25 +222,20 @@ def check(
             else:
                 read = read_for_check(files, supplement, settings, output, run_specs=run_specs)
             complain_about(*read.unreadable.values())
-            for checked in check_each(
-                read.loaded,
+            report = check_inputs(
+                read,
                 claims,
                 output,
                 limits,
                 status,
+                diagram=file,
                 explain=as_json,
                 plain=plain,
                 mutants=mutants,
                 fixes=not no_fixes,
-                preview=show_failures,
-            ):
-                preview.erase()
-                clusters.append(checked)
-                decided(CheckReport(clusters, unreadable=read.unreadable).exit_code)
-                if not as_json:
-                    printer.lines(lines(checked, read))
-        drawn = draw_first(clusters, file) if file else None
-        report = CheckReport(clusters, unreadable=read.unreadable, diagram=drawn, gaps=read.gaps)
+                before_fix=show_failures,
+                after_cluster=show_cluster,
+            )
         _conclude(
             report,
             read,

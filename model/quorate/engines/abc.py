@@ -11,6 +11,7 @@ from pathlib import Path
 from quorate.engines.aig import Signal
 from quorate.engines.circuit import Circuit, aiger
 from quorate.engines.contract import Remaining
+from quorate.errors import UnsupportedTermError
 from quorate.system import Always, Lemma, Proved, Refuted, System, Trace, Unknown, Verdict
 
 ENGINE = "abc"
@@ -37,7 +38,7 @@ def search(
         circuit = Circuit(system)
         assumed = circuit.conjunction(lemma.formula for lemma in known)
         model = aiger(circuit, circuit.signal(claim.formula) ^ 1, assumed, named=False)
-    except TypeError as error:
+    except UnsupportedTermError as error:
         return Unknown(str(error), ENGINE)
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)

@@ -23,6 +23,7 @@ import z3
 
 from quorate.engines.contract import Remaining
 from quorate.engines.unrolling import Unrolling, at, value, width
+from quorate.errors import EvidenceError, UnsupportedTermError
 from quorate.system import (
     Action,
     ActionKind,
@@ -50,7 +51,7 @@ ENGINE = "bmc"
 _Answer = TypeVar("_Answer")
 
 
-def search(
+def find_shortest(
     system: System,
     claim: Always,
     depth_bound: int,
@@ -68,7 +69,7 @@ def search(
             claim,
             known,
         )
-    except TypeError as error:
+    except (UnsupportedTermError, EvidenceError) as error:
         return Unknown(f"the search gave up: {error}", ENGINE)
 
 
@@ -77,7 +78,7 @@ def _in_bits_or_integers(
 ) -> _Answer:
     try:
         return ask(_Search(system, claim, known))
-    except TypeError:
+    except (UnsupportedTermError, EvidenceError):
         return ask(_Search(system, claim, known, arithmetic=True))
 
 
@@ -189,8 +190,8 @@ class _Search(Unrolling):
                 return answer
 
     def _define_more(self, model: Any, depth: int) -> None:
-        """Defines the numbers at a depth whose values in the model are wrong. Raises `TypeError` if
-        all are right although the model is no run."""
+        """Defines the numbers at a depth whose values in the model are wrong. Raises
+        `EvidenceError` if all are right although the model is no run."""
         undefined = self._undefined[depth]
         used = set(self._used(depth, model))
         wrong = [
@@ -199,7 +200,7 @@ class _Search(Unrolling):
             if application in used and not self._is_right(application, depth, model)
         ]
         if not wrong:
-            raise TypeError(
+            raise EvidenceError(
                 "the search found an invalid trace, and no miscounted value explains it"
             )
         for application in wrong:
@@ -263,7 +264,7 @@ class _Search(Unrolling):
             model = self._without_operator(model, fixed, remaining_seconds)
             model = self._fewest_faults(model, fixed, remaining_seconds)
             model = self._plain_sets(model, fixed, remaining_seconds)
-        except TypeError:
+        except (UnsupportedTermError, EvidenceError):
             return self._trace(model)
         finally:
             self.solver.limit_conflicts(_ALL_CONFLICTS)

@@ -9,6 +9,7 @@ import z3
 
 from quorate.engines.aig import FALSE, TRUE, Aig, Arithmetic, Number, Signal, Word, constant, dimacs
 from quorate.engines.contract import strengthened
+from quorate.errors import UnsupportedTermError
 from quorate.system import (
     Formula,
     Lemma,
@@ -31,8 +32,8 @@ class Circuit:
     """`system` as an and-inverter graph, with a latch for each bit of the state.
 
     The inputs choose an action and its inputs. If that step is not possible, the state stays as it
-    is, so every state has a successor for all inputs. Raises `TypeError` for an unbounded integer
-    and for an operator that has no circuit.
+    is, so every state has a successor for all inputs. Raises `UnsupportedTermError` for an
+    unbounded integer and for an operator that has no circuit.
     """
 
     def __init__(self, system: System) -> None:
@@ -130,7 +131,7 @@ class Circuit:
         """Inputs of different actions share their signals if they have the same name and width."""
         head = TermNode.of(variable.term).head
         if head.is_integer:
-            raise TypeError(f"{variable.name!r} is an integer without bound")
+            raise UnsupportedTermError(f"{variable.name!r} is an integer without bound")
         if (variable.name, head.width) not in self._words:
             self._words[variable.name, head.width] = [
                 self.aig.free() for _ in range(head.width or 1)
@@ -197,7 +198,7 @@ class Circuit:
                 return [bit for word in reversed(words) for bit in word]
             case z3.Z3_OP_EXTRACT:
                 return words[0][head.parameters[1] : head.parameters[0] + 1]
-        raise TypeError(f"there is no circuit for {head.name!r}")
+        raise UnsupportedTermError(f"there is no circuit for {head.name!r}")
 
     def _of_numbers(self, node: TermNode, operands: Sequence[Any]) -> Number | Word:
         numbers = self._arithmetic
@@ -231,7 +232,7 @@ class Circuit:
                 return [numbers.at_most(operands[0], operands[1]) ^ (node.kind == z3.Z3_OP_GT)]
             case z3.Z3_OP_GE | z3.Z3_OP_LT:
                 return [numbers.at_most(operands[1], operands[0]) ^ (node.kind == z3.Z3_OP_LT)]
-        raise TypeError(f"there is no circuit for {node.head.name!r}")
+        raise UnsupportedTermError(f"there is no circuit for {node.head.name!r}")
 
 
 def _value(word: Word, true: Collection[Signal]) -> int:

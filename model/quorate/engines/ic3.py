@@ -21,6 +21,7 @@ from quorate.engines.aig import Signal, Word, dimacs
 from quorate.engines.circuit import Circuit
 from quorate.engines.contract import Remaining, strengthened
 from quorate.engines.predicates import counts
+from quorate.errors import UnsupportedTermError
 from quorate.system import (
     Always,
     Formula,
@@ -68,7 +69,7 @@ def search(
         circuit = Circuit(system)
         assumed = circuit.conjunction(lemma.formula for lemma in known)
         problem = _Problem(circuit, circuit.signal(claim.formula) ^ 1, assumed, [*circuit.next])
-    except TypeError as error:
+    except UnsupportedTermError as error:
         return Unknown(str(error), ENGINE)
     frames = _Frames(problem, remaining_seconds, effort)
     try:
@@ -100,7 +101,7 @@ def over_counts(
         state = dict.fromkeys(signal & ~1 for chain in chains for signal in chain if signal > 1)
         assumed = circuit.conjunction(lemma.formula for lemma in known)
         problem = _Problem(circuit, circuit.signal(claim.formula) ^ 1, assumed, [*state])
-    except TypeError as error:
+    except UnsupportedTermError as error:
         return Unknown(str(error), OVER_COUNTS)
     literal = {signal: number for number, signal in problem.signal.items()}
     formulas: dict[int, Formula] = {}

@@ -18,6 +18,7 @@ from typing import Any
 import z3
 
 from quorate.engines.contract import Remaining
+from quorate.errors import UnsupportedTermError
 from quorate.system import Action, Always, Formula, Lemma, Proved, System, Unknown, expanded
 from quorate.system.connectives import And, Not
 from quorate.system.counting.bit_laws import Counts, needs_laws
@@ -223,7 +224,7 @@ def _is_about_bits(formulas: Sequence[Formula]) -> bool:
     """Whether the SAT solver, which is faster than the general one, can decide these formulas."""
     try:
         return not (any(TermNode.of(f).has_numbers for f in formulas) or functions(*formulas))
-    except TypeError:
+    except UnsupportedTermError:
         return False
 
 

@@ -13,6 +13,7 @@ import z3
 
 from quorate.engines import bmc
 from quorate.engines.contract import Remaining, strengthened
+from quorate.errors import UnsupportedTermError
 from quorate.system import (
     Action,
     Always,
@@ -100,7 +101,7 @@ def spacer(
         invariant = And(claimed, solver.model().eval(holds(*model.state)))
         return Proved(model.lemmas(invariant, SPACER), SPACER)
     if answer == z3.unsat:
-        run = bmc.search(system, claim, _LONGEST_RUN, remaining_seconds, known)
+        run = bmc.find_shortest(system, claim, _LONGEST_RUN, remaining_seconds, known)
         if isinstance(run, Refuted):
             return run
     return Unknown("Spacer found no answer", SPACER)
@@ -191,7 +192,7 @@ def _size(formula: Formula) -> float:
     try:
         for node in TermNode.of(formula).parts(seen):
             seen.add(node)
-    except TypeError:
+    except UnsupportedTermError:
         return math.inf
     return len(seen)
 

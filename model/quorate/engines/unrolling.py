@@ -30,7 +30,7 @@ from quorate.system.variables import concrete
 
 @dataclass
 class Numbers:
-    """Translates formulas. Raises `TypeError` as `Translation` does.
+    """Translates formulas. Raises `UnsupportedTermError` as `Translation` does.
 
     Each application of a defined function becomes a bit-vector, and what defines it is an adder. A
     theorem about two such numbers then is a fact about two short bit-vectors; written out as sums
@@ -133,7 +133,7 @@ class Unrolling:
     known: Sequence[Lemma]
     arithmetic: bool = False
     """Numbers stay integers. Otherwise they become bits, and those that cannot raise
-    `TypeError`."""
+    `UnsupportedTermError`."""
     depth: int = 0
     _undefined: dict[int, list[Application]] = field(default_factory=dict)
     """For each depth, the numbers that are not defined yet."""

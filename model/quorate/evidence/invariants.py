@@ -76,11 +76,20 @@ def stage_obligations(system: System, assumed: Sequence[Lemma]) -> Iterator[Obli
     """The lemmas of the last stage hold initially, and every action preserves them, if they and
     those of earlier stages hold before."""
     stage = max(lemma.stage for lemma in assumed)
-    own = tuple(lemma.formula for lemma in assumed if lemma.stage == stage)
-    reads = _reads(lemma for lemma in assumed if lemma.stage == stage)
-    violated = (*system.full_initial, Not(And(*own)))
     lemmas = [lemma for lemma in assumed if lemma.stage == stage]
-    yield _written_out(system, Role.INITIATION, f"initiation of stage {stage}", violated, lemmas)
+    yield _initiation(system, lemmas, stage)
+    yield from _consecutions(system, lemmas, assumed, stage)
+
+
+def _initiation(system: System, lemmas: Sequence[Lemma], stage: int) -> Obligation:
+    violated = (*system.full_initial, Not(And(*(lemma.formula for lemma in lemmas))))
+    return _written_out(system, Role.INITIATION, f"initiation of stage {stage}", violated, lemmas)
+
+
+def _consecutions(
+    system: System, lemmas: Sequence[Lemma], assumed: Sequence[Lemma], stage: int
+) -> Iterator[Obligation]:
+    reads = _reads(lemmas)
     if _is_written_out(lemmas):
         before = [lemma.formula for lemma in assumed]
         for action in system.actions:

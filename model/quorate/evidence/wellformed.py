@@ -11,7 +11,7 @@ from typing import assert_never
 
 import z3
 
-from quorate.errors import EvidenceError
+from quorate.errors import EvidenceError, UnsupportedTermError
 from quorate.system import (
     Action,
     Always,
@@ -35,8 +35,9 @@ from quorate.system.terms import have_one_sort, identity, symbols
 def strange_constants(
     terms: Iterable[Term], variables: Iterable[Variable], definitions: Iterable[Definition]
 ) -> frozenset[str]:
-    """The names of constants in `terms` that are not among `variables`. Raises `TypeError` for what
-    the language does not have: an operator, a quantifier, a function that is not defined.
+    """The names of constants in `terms` that are not among `variables`. Raises
+    `UnsupportedTermError` for what the language does not have: an operator, a quantifier, a
+    function that is not defined.
 
     Two constants with the same name but different sorts are different to a solver, though they look
     the same to a reader. So constants are compared by identity, not only by name.
@@ -45,10 +46,10 @@ def strange_constants(
     defined = {identity(definition.symbol) for definition in definitions}
     foreign = [x.name for x in heads if not x.is_constant and x.identity not in defined]
     if foreign:
-        raise TypeError(f"the language does not have {min(foreign)!r}")
+        raise UnsupportedTermError(f"the language does not have {min(foreign)!r}")
     constants = {head for head in heads if head.is_constant}
     if any(head.is_nameless for head in constants):
-        raise TypeError("the language does not have constants without a name")
+        raise UnsupportedTermError("the language does not have constants without a name")
     names = {head.name for head in constants}
     known = symbols(*[variable.term for variable in variables if variable.name in names])
     return frozenset(head.name for head in constants - known)
@@ -215,7 +216,7 @@ def _check_read(
         raise EvidenceError(f"{place} contains a value that is not a term")
     try:
         strange = strange_constants(terms, known, definitions)
-    except TypeError as error:
+    except UnsupportedTermError as error:
         raise EvidenceError(f"{place} cannot be expressed: {error}") from error
     if strange:
         of_name = strange & {variable.name for variable in known}

@@ -9,6 +9,7 @@ from hashlib import sha256
 from itertools import count, permutations
 from typing import assert_never
 
+from quorate.errors import UnsupportedTermError
 from quorate.spec.compiler import CompiledSpec, logic
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import Domain, Maybe, Members, Numbers, Op, Term
@@ -27,7 +28,8 @@ _OPPOSITES: Mapping[type[ast.cmpop], type[ast.cmpop]] = {
 
 def lemma_source(spec: CompiledSpec, formula: Term) -> tuple[str, str]:
     """The name of a method and its text. The name comes from what it says, so that the lemmas of
-    several proofs can be pasted into one class. Raises `TypeError` if Python cannot say it."""
+    several proofs can be pasted into one class. Raises `UnsupportedTermError` if Python cannot say
+    it."""
     printer, parameters = _Printer(spec), ["self"]
     names: dict[Term, str] = {}
     while formula.op is Op.FORALL and (annotation := _annotation(formula.arguments[0].domain)):
@@ -209,7 +211,7 @@ class _Printer:
             case Op.OR_ELSE:
                 return f"({parts[1]} if {parts[0]} is None else {parts[0]})"
             case _:
-                raise TypeError(f"{term.data} is no attribute of the spec")
+                raise UnsupportedTermError(f"{term.data} is no attribute of the spec")
 
     def _with_none(self, less: Term, names: Mapping[Term, str]) -> str | None:
         """A comparison in which None is replaced by the other side, so that it is false."""
@@ -248,7 +250,7 @@ class _Printer:
                 return f"(None, *{self._values(inner)})"
             case Numbers(low, high):
                 if low is None or high is None:
-                    raise TypeError("a loop over all integers cannot be written")
+                    raise UnsupportedTermError("a loop over all integers cannot be written")
                 return f"range({low}, {high + 1})"
             case fo.Truth() | fo.Labels():
                 spelt = (self._spec.spell(value, domain) for value in fo.values(domain, {}))

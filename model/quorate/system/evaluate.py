@@ -1,7 +1,7 @@
 """Evaluates z3 expressions in plain Python.
 
 Replay, explicit-state search and simulation use this, so they never depend on the solver. Only the
-operators that models use are supported; any other raises `TypeError`.
+operators that models use are supported; any other raises `UnsupportedTermError`.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 
 import z3
 
+from quorate.errors import UnsupportedTermError
 from quorate.system.definitions import Definition
 from quorate.system.terms import TermNode
 from quorate.system.variables import Term, Value
@@ -77,16 +78,18 @@ class Compiler:
             return f"({joined}) & {(1 << node.head.width) - 1}"
         if kind == z3.Z3_OP_BNOT:
             return f"{(1 << node.head.width) - 1} ^ {arguments[0]}"
-        raise TypeError(f"cannot evaluate the operator {node.head.name!r}")
+        raise UnsupportedTermError(f"cannot evaluate the operator {node.head.name!r}")
 
     def _uninterpreted(self, name: str, arguments: list[str]) -> str:
         if arguments:
             if name not in self._functions:
-                raise TypeError(f"the expression uses {name!r}, which is not defined here")
+                raise UnsupportedTermError(
+                    f"the expression uses {name!r}, which is not defined here"
+                )
             self.used.add(name)
             return f"{self._functions[name]}({', '.join(arguments)})"
         if name not in self._names:
-            raise TypeError(f"the expression reads {name!r}, which is no variable here")
+            raise UnsupportedTermError(f"the expression reads {name!r}, which is no variable here")
         return self._names[name]
 
 

@@ -2,7 +2,7 @@
 
 The same term always has the same text, in every version of z3, because digests of texts are
 compared years later. Only the operators that models use are supported; any other raises
-`TypeError`. A term that was read is written as the same text again.
+`UnsupportedTermError`. A term that was read is written as the same text again.
 """
 
 import re
@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 import z3
 
+from quorate.errors import UnsupportedTermError
 from quorate.system.terms import OPERATORS, Head, TermNode
 from quorate.system.variables import Formula, Term
 
@@ -227,7 +228,7 @@ def _head(head: Head) -> str:
             high, low = head.parameters
             return f"(_ extract {high} {low})"
     if head.kind not in OPERATORS:
-        raise TypeError(f"the language does not have {head.name!r}")
+        raise UnsupportedTermError(f"the language does not have {head.name!r}")
     return OPERATORS[head.kind]
 
 

@@ -55,7 +55,7 @@ def possible_whenever(name: str, system: System, conditions: Mapping[str, Formul
     condition. A model that lacks steps proves too much, and no claim about its steps notices that.
 
     The formula has a part for each choice of inputs, so this is for small systems. Raises
-    `TypeError` for an input without bound.
+    `UnsupportedTermError` for an input without bound.
     """
     parts = []
     for action in (system.action[action_name] for action_name in conditions):

@@ -17,6 +17,7 @@ from weakref import ref
 
 import z3
 
+from quorate.errors import UnsupportedTermError
 from quorate.system.variables import Term
 
 OPERATORS: Mapping[int, str] = {
@@ -130,8 +131,8 @@ class Head:
 
     @cached_property
     def signature(self) -> Sequence[str]:
-        """The sorts of the arguments and of the value, as SMT-LIB writes them. Raises `TypeError`
-        for one that no variable has."""
+        """The sorts of the arguments and of the value, as SMT-LIB writes them. Raises
+        `UnsupportedTermError` for one that no variable has."""
         context, identity = self._context, self.identity
         count = _DOMAIN_SIZE(context, identity)
         sorts = [_DOMAIN(context, identity, place) for place in range(count)]
@@ -179,7 +180,8 @@ class TermNode:
 
     @staticmethod
     def of(term: Term) -> "TermNode":
-        """The term's node. Raises `TypeError` for quantifiers and their bound variables."""
+        """The term's node. Raises `UnsupportedTermError` for quantifiers and their bound
+        variables."""
         return _NODES.get(term.ast.value, _gone)() or _read(term)
 
     @property
@@ -257,7 +259,7 @@ def _read(term: Term) -> TermNode:
 def _count(context: int, address: int) -> int:
     """The number of children."""
     if not _IS_APPLICATION(context, address):
-        raise TypeError("the language does not have quantifiers")
+        raise UnsupportedTermError("the language does not have quantifiers")
     count: int = _COUNT(context, address)
     return count
 
@@ -271,7 +273,7 @@ def _sort(context: int, sort: int) -> str:
         case z3.Z3_BV_SORT:
             return f"(_ BitVec {_WIDTH(context, sort)})"
     name = str(_SYMBOL_TEXT(context, _SORT_NAME(context, sort)), "utf-8")
-    raise TypeError(f"the language does not have the sort {name}")
+    raise UnsupportedTermError(f"the language does not have the sort {name}")
 
 
 def identity(term: Term) -> int:

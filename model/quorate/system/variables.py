@@ -11,6 +11,8 @@ from typing import Any, TypeAlias
 
 import z3
 
+from quorate.errors import UnsupportedTermError
+
 Formula: TypeAlias = Any
 """A z3 expression of sort Bool. (z3 ships no types; the name says what is meant.)"""
 
@@ -123,7 +125,9 @@ class Integer:
         return z3.IntVal(int(value))
 
     def values(self) -> Iterator[Value]:
-        raise TypeError("an unbounded integer cannot be enumerated; offer a choice instead")
+        raise UnsupportedTermError(
+            "an unbounded integer cannot be enumerated; offer a choice instead"
+        )
 
     def admits(self, value: Value) -> bool:
         return not isinstance(value, bool)

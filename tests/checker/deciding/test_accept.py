@@ -6,7 +6,6 @@ import z3
 
 from quorate.checker.deciding.accept import Acceptor, by_equivalence, by_generalisation
 from quorate.checker.deciding.batch import decide_batch
-from quorate.checker.deciding.decide import Checker
 from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind
 from quorate.engines.integers import spacer
 from quorate.evidence.obligation import Discharged
@@ -61,7 +60,7 @@ def test_the_absence_of_cycles_does_not_prove_that_an_infinite_system_terminates
 
 
 def test_a_strategy_that_skips_the_check_gets_no_proof_or_certificate(monkeypatch):
-    monkeypatch.setattr(Checker, "decide", lambda *_: PROOF)
+    monkeypatch.setattr("quorate.checker.deciding.strategies.decide", lambda *_: PROOF)
     [result] = decide_batch([Query(CLAIM, QueryKind.CLAIM)], 60, certify=True)
     assert (type(result.answer), result.answer.engine) == (Unknown, "engine")
     assert not result.certificate

@@ -5,8 +5,9 @@ from types import SimpleNamespace
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.earlier import EarlierEvidence
+from quorate.checker.deciding.strategies import decide
 from quorate.checker.query import Query, QueryKind
 from quorate.system import (
     Action,
@@ -32,7 +33,7 @@ def counter(start=0, limit=7, name="count"):
 def borrowed(kind, first, second):
     earlier, query = EarlierEvidence(), Query(SimpleNamespace(name="never five"), kind)
     checker, claim = counter(**first)
-    earlier.keep(query, checker.system, checker.decide(claim, 10))
+    earlier.keep(query, checker.system, decide(checker, claim, 10))
     return earlier.recall(query, *counter(**second))
 
 

@@ -11,11 +11,12 @@ from quorate.analysis.recheck import recheck
 from quorate.analysis.verify import verify
 from quorate.checker.claim_files import load_claims, queries_of
 from quorate.checker.deciding.any_size import AnySizeProver
-from quorate.checker.deciding.batch import Clock, decide_batch
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.deciding.completion import complete_results
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.deciders import Clock
 from quorate.checker.specs.explicit_batch import CHECKING
 from quorate.checker.specs.python_checker import PythonChecker
+from quorate.errors import EvidenceError
 
 pytestmark = pytest.mark.slow
 
@@ -67,7 +68,7 @@ def verdicts(results):
 @BOTH
 def test_a_second_run_gives_the_same_answers_without_a_search(decide, monkeypatch, source, verdict):
     first = decide(source)
-    monkeypatch.delattr(Checker, "decide")
+    monkeypatch.delattr("quorate.checker.deciding.strategies.decide")
     if source is SAFE:
         monkeypatch.delattr(AnySizeProver, "prove")
     second = decide(source)
@@ -171,10 +172,16 @@ def test_a_hint_that_times_out_leaves_the_search_its_full_time(monkeypatch):
 
     def slow():
         now[0] += clock.remaining()
-        raise TimeoutError
+        raise EvidenceError("timed out")
 
     assert clock.tried(slow) is None
     assert (clock.remaining(), renewals) == (10, [5])
+
+
+def test_a_bug_in_the_check_of_a_hint_is_reported(decide, monkeypatch):
+    decide(SAFE)
+    monkeypatch.setattr(AnySizeProver, "confirm", lambda *_: 1 / 0)
+    assert "ZeroDivisionError" in decide(SAFE)[1].reason
 
 
 def test_a_second_verify_writes_the_same_gallery_and_valid_certificates(tmp_path):

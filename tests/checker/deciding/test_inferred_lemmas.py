@@ -8,9 +8,10 @@ import pytest
 
 import quorate as q
 from quorate.checker.claim_files import load_specs
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.inferred import LemmaFinder
 from quorate.checker.deciding.portfolio import Engines
+from quorate.checker.deciding.strategies import decide
 from quorate.checker.specs.model import SpecModel
 from quorate.engines.inference.atoms import Cube, Literal, Vocabulary
 from quorate.evidence.first_order import AnySizeChecker
@@ -203,5 +204,5 @@ def test_a_lemma_may_rely_on_a_guard_about_other_variables(tmp_path, lemma, most
     path.write_text(FOLLOWER.format(lemma=lemma, most=most), encoding="utf-8")
     model = SpecModel(SpecInstance(*load_specs(path), {}, {}))
     engines = model.engines(Engines(searchers=(), unbounded=None))
-    verdict = Checker(model.system, lambda: 60, engines).decide(model.property_of("y_is_small"), 0)
+    verdict = decide(Checker(model.system, lambda: 60, engines), model.property_of("y_is_small"), 0)
     assert isinstance(verdict, Proved) == is_proved

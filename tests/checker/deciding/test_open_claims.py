@@ -5,8 +5,10 @@ from typing import Any
 
 import pytest
 
-from quorate.checker.deciding.decide import NEAR, Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import Engines
+from quorate.checker.deciding.stages import NEAR
+from quorate.checker.deciding.strategies import FIND_OUT, REFUTE, decide
 from quorate.system import Always, Proved, Refuted, System
 from tests.corpus.toys import TOYS, Case, both_three, counter, equal, jumper, mutated, not_at
 
@@ -21,7 +23,7 @@ def nobody(*_: Any) -> Any:
 
 def test_a_short_run_is_found_without_a_prover_and_without_lemmas() -> None:
     engines = Engines(invariants=nobody, provers=(nobody,))
-    found = Checker(counter(), hour, engines).find_out(not_at(counter(), 3), 12)
+    found = decide(Checker(counter(), hour, engines), not_at(counter(), 3), 12, strategy=FIND_OUT)
     assert isinstance(found, Refuted)
     assert len(found.trace) == 3
 
@@ -29,12 +31,14 @@ def test_a_short_run_is_found_without_a_prover_and_without_lemmas() -> None:
 def test_offered_lemmas_are_tried_before_a_search() -> None:
     system = mutated(equal())
     engines = Engines(searchers=(nobody,))
-    assert isinstance(Checker(system, hour, engines).find_out(both_three(system), 12), Proved)
+    assert isinstance(
+        decide(Checker(system, hour, engines), both_three(system), 12, strategy=FIND_OUT), Proved
+    )
 
 
 def test_a_run_that_is_longer_is_found_all_the_same() -> None:
     system, steps = counter(7), NEAR + 1
-    found = Checker(system, hour).find_out(not_at(system, steps), 12)
+    found = decide(Checker(system, hour), not_at(system, steps), 12, strategy=FIND_OUT)
     assert isinstance(found, Refuted)
     assert len(found.trace) == steps
 
@@ -42,10 +46,10 @@ def test_a_run_that_is_longer_is_found_all_the_same() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("case", TOYS, ids=lambda case: case.name)
 def test_the_answer_is_that_of_any_other_claim(case: Case) -> None:
-    asked = Checker(case.system, hour).find_out(case.claim, 20)
+    asked = decide(Checker(case.system, hour), case.claim, 20, strategy=FIND_OUT)
     if case.shortest is None:
         assert not isinstance(asked, Refuted)
-        assert type(asked) is type(Checker(case.system, hour).decide(case.claim, 20))
+        assert type(asked) is type(decide(Checker(case.system, hour), case.claim, 20))
     else:
         assert isinstance(asked, Refuted)
         assert len(asked.trace) == case.shortest
@@ -65,6 +69,6 @@ def test_the_answer_is_that_of_any_other_claim(case: Case) -> None:
 def test_a_short_known_run_is_replaced_by_a_shorter_one(
     system: System, claim: Always, path: tuple[str, ...], steps: int, shortest: bool
 ) -> None:
-    found = Checker(system, hour).refute(claim, 12, path)
+    found = decide(Checker(system, hour), claim, 12, path, strategy=REFUTE)
     assert isinstance(found, Refuted)
     assert (len(found.trace), found.shortest) == (steps, shortest)

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.trimming import Trimmer
 from quorate.evidence.replay import rebuilt, replay_refutation
 from quorate.system import Action, ActionKind, Always, Boolean, LeadsTo, Refuted, System, Variable

@@ -6,9 +6,10 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.run import Limits
 from quorate.checker.query import Query
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 
 CLUSTER = Path(__file__).parents[3] / "proofs" / "incidents" / "fence-race"
 

@@ -8,8 +8,9 @@ from dataclasses import replace
 import pytest
 
 import quorate
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import Engines
+from quorate.checker.deciding.strategies import decide
 from quorate.checker.specs.model import SpecModel
 from quorate.errors import InputError
 from quorate.families.corosync import proof, spec
@@ -45,7 +46,7 @@ def holds(config, name):
     model = claim.scenario.model()
     asked = claim.make_property(model)
     checker = Checker(model.system, lambda: 120, model.engines(Engines()))
-    verdict = checker.decide(asked, claim.depth_bound, claim.shown_along)
+    verdict = decide(checker, asked, claim.depth_bound, claim.shown_along)
     assert isinstance(verdict, Proved | Refuted)
     if isinstance(verdict, Refuted):
         model.confirm(verdict.trace, asked)
@@ -194,7 +195,7 @@ def test_compare_shows_the_claim_that_two_node_breaks(tmp_path):
 @pytest.mark.slow
 def test_no_method_of_the_spec_raises():
     model = SpecModel(instance_of(cluster(2, **TIE, **STANDING), spec.Operator), True, adders=True)
-    verdict = Checker(model.system, lambda: 120).decide(model.property_of(NO_ERRORS), 12)
+    verdict = decide(Checker(model.system, lambda: 120), model.property_of(NO_ERRORS), 12)
     assert isinstance(verdict, Proved)
 
 

@@ -7,9 +7,10 @@ from itertools import combinations
 import pytest
 
 from quorate import Limits
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
 from quorate.checker.installed import family_named
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from tests.oracles import databases
 from tests.sweeping import one_in
 

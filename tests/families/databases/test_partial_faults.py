@@ -10,8 +10,9 @@ import pytest
 import quorate
 from benchmarks.databases import member_list
 from quorate.analysis.fixes import find_advice
+from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.errors import InputError
 from quorate.families.etcd.family import Etcd
 from quorate.families.kit.cluster import Cluster, Host, Promises, Risk, Site

@@ -9,9 +9,11 @@ import yaml
 import quorate
 from benchmarks.pods import etcd_manifest
 from quorate.analysis.fixes import find_advice
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded, Snippet
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Progress, Selection, solve
+from quorate.checker.progress import Progress
+from quorate.checker.selection import Selection
 from quorate.errors import InputError, Place
 from quorate.families.etcd.config import EtcdCluster, EtcdMember
 from quorate.families.etcd.family import Etcd

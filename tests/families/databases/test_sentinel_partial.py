@@ -6,8 +6,9 @@ from itertools import combinations
 import pytest
 
 from quorate.analysis.fixes import find_advice
+from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection
 from quorate.families.kit.cluster import Host
 from quorate.families.kit.scheduling import Limit
 from quorate.families.sentinel.config import Monitor, Server

@@ -9,7 +9,8 @@ import pytest
 
 import quorate
 from quorate.checker.claim import Expectation
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import decide
 from quorate.checker.specs.model import SpecModel
 from quorate.families.corosync.config import Device
 from quorate.families.pacemaker.advice.edits import edits_of
@@ -81,7 +82,7 @@ def cause(config, title):
     assert why_unknown(config, claim) is None
     model = claim.scenario.model()
     asked = claim.make_property(model)
-    verdict = Checker(model.system, lambda: 300).decide(asked, claim.depth_bound)
+    verdict = decide(Checker(model.system, lambda: 300), asked, claim.depth_bound)
     assert isinstance(verdict, Proved | Refuted)
     if isinstance(verdict, Proved):
         return ""
@@ -442,7 +443,7 @@ def test_resources_that_differ_only_in_names_share_one_system():
 )
 def test_no_spec_raises_an_error(config, title):
     model = SpecModel(claim_of(config, title).scenario.instance, errors=True)
-    verdict = Checker(model.system, lambda: 300).decide(model.property_of(NO_ERRORS), 8)
+    verdict = decide(Checker(model.system, lambda: 300), model.property_of(NO_ERRORS), 8)
     assert isinstance(verdict, Proved)
 
 

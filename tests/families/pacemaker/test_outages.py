@@ -3,7 +3,8 @@
 import pytest
 
 import quorate
-from quorate.checker.selection import Selection, solve
+from quorate.checker.deciding.solve import solve
+from quorate.checker.selection import Selection
 from quorate.families.pacemaker.claims import claims_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]

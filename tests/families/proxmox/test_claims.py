@@ -5,7 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import decide
 from quorate.families.corosync.config import Device
 from quorate.families.kit.cluster import Promises, Risk, Site
 from quorate.families.proxmox.claims import claims_on_request, guest_claims
@@ -44,7 +45,9 @@ def ending(config, title):
     claim = claim_of(config, title)
     model = claim.scenario.model()
     asked = claim.make_property(model)
-    verdict = Checker(model.system, lambda: 300).decide(asked, claim.depth_bound, claim.shown_along)
+    verdict = decide(
+        Checker(model.system, lambda: 300), asked, claim.depth_bound, claim.shown_along
+    )
     if isinstance(verdict, Proved):
         return "PROVED"
     assert isinstance(verdict, Refuted)
@@ -184,7 +187,7 @@ def test_no_rule_of_the_spec_raises_an_error():
     guests = vm(1, "a", "ceph"), vm(2, "b", "ceph"), vm(3, "b", "ceph", failback=False)
     whole = config(2, *guests, apart(1, 2), together(2, 3), storages=on_ceph(), ceph=Ceph(("a",)))
     model = replace(claim_of(whole, "never-together of apart").scenario.model(), errors=True)
-    verdict = Checker(model.system, lambda: 300).decide(model.property_of(NO_ERRORS), 8)
+    verdict = decide(Checker(model.system, lambda: 300), model.property_of(NO_ERRORS), 8)
     assert isinstance(verdict, Proved)
 
 
@@ -288,7 +291,7 @@ def test_a_guest_without_quorum_is_told_with_the_armed_node_that_resets_itself(g
     claim = claim_of(config(2, vm(1, "a"), vm(2, "b")), BACK)
     model = claim.scenario.model()
     checker = Checker(model.system, lambda: 300)
-    verdict = checker.decide(claim.make_property(model), claim.depth_bound, claim.shown_along)
+    verdict = decide(checker, claim.make_property(model), claim.depth_bound, claim.shown_along)
     conclusion = model.explanation(verdict.trace, claim.context(None)).conclusion
     golden(conclusion[-1])
 

@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.check import check_each, ignore
-from quorate.analysis.inputs import read_one
+from quorate.analysis.check import check_inputs
+from quorate.analysis.inputs import Inputs, read_one
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
 from quorate.errors import InputError
@@ -21,9 +21,8 @@ QUICK_SEEDS = (4, 36)
 
 def checked(path):
     """Check a design, and build the diagram of every failure."""
-    [cluster] = check_each(
-        [read_one([path], None)], (), None, Limits(processes=1), ignore, plain=True
-    )
+    inputs = Inputs([read_one([path], None)])
+    [cluster] = check_inputs(inputs, limits=Limits(processes=1), plain=True).clusters
     for result in cluster.results:
         if result.mark is Mark.FAIL and (run := cluster.report.run_of(result)):
             assert result.title in run.picture()

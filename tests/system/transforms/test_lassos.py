@@ -34,7 +34,7 @@ def lone(**policy) -> AnyCluster:
 def test_nobody_listens_so_nothing_ever_runs_again(of):
     model = Mutant.DOES_NOT_LISTEN.mutate(Membership(of, run()))
     claim = recovers(model)
-    found = searched(bmc.search, model.system, claim, 4, hour)
+    found = searched(bmc.find_shortest, model.system, claim, 4, hour)
     assert isinstance(found, Refuted)
     assert (len(found.trace), found.trace.loop_start) == (2, 2)
     replay_refutation(model.system, found.trace, claim)
@@ -44,7 +44,7 @@ def test_a_free_witness_is_left_alone_for_ever():
     """The disk fails and is repaired."""
     model = Mutant.LEAVES_WITNESS.mutate(Membership(cluster(3, DISK), run()))
     claim = witness_is_taken(model)
-    found = searched(bmc.search, model.system, claim, 4, hour)
+    found = searched(bmc.find_shortest, model.system, claim, 4, hour)
     assert isinstance(found, Refuted)
     assert (len(found.trace), found.trace.loop_start) == (2, 2)
     replay_refutation(model.system, found.trace, claim)
@@ -54,7 +54,7 @@ def test_an_overruled_side_runs_beside_the_forced_one_for_ever():
     """One of three nodes is cut off and forced, and then the network is repaired."""
     model = Mutant.NEVER_GIVES_WAY.mutate(Membership(of_2012_r2(3), run(force=True)))
     claim = overruled_side_gives_way(model)
-    found = searched(bmc.search, model.system, claim, 5, hour)
+    found = searched(bmc.find_shortest, model.system, claim, 5, hour)
     assert isinstance(found, Refuted)
     replay_refutation(model.system, found.trace, claim)
     assert (len(found.trace), found.trace.loop_start) == (3, 3)
@@ -79,11 +79,11 @@ def test_a_claim_without_what_it_needs_is_refuted_by_the_shortest_loop(make, mut
     model = mutant.mutate(model) if mutant is not None else model
     claim = make(model, "G")
     known = induction.inductive(model.system, model.system.offered, hour)
-    found = searched(bmc.search, model.system, claim, 8, hour, known)
+    found = searched(bmc.find_shortest, model.system, claim, 8, hour, known)
     assert isinstance(found, Refuted)
     replay_refutation(model.system, found.trace, claim)
     assert len(found.trace) == steps
-    assert searched(bmc.search, model.system, claim, steps - 1, hour, known) == HoldsTo(
+    assert searched(bmc.find_shortest, model.system, claim, steps - 1, hour, known) == HoldsTo(
         steps - 1, "bmc of lassos"
     )
 
@@ -91,7 +91,7 @@ def test_a_claim_without_what_it_needs_is_refuted_by_the_shortest_loop(make, mut
 def test_a_group_whose_failovers_are_not_counted_wanders_for_ever():
     model = GroupMutant.FORGETS_FAILOVERS.mutate(Groups(lone(), GroupAssumptions(("G",))))
     claim = endings.no_ping_pong(model, "G")
-    found = searched(bmc.search, model.system, claim, 24, hour)
+    found = searched(bmc.find_shortest, model.system, claim, 24, hour)
     assert isinstance(found, Refuted)
     replay_refutation(model.system, found.trace, claim)
     loop = found.trace.steps[found.trace.loop_start :]

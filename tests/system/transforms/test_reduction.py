@@ -6,8 +6,10 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding import portfolio
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import Engines, searched
+from quorate.checker.deciding.strategies import decide
 from quorate.engines import bmc, system_search
 from quorate.evidence.certificates.rebuild import Proof
 from quorate.evidence.proof_checker import ProofChecker
@@ -40,7 +42,7 @@ def hour() -> float:
 
 def decided(system: System, claim, engines: Engines = SEES_ALL):
     checker = Checker(system, hour, engines)
-    return checker, checker.decide(claim, 40)
+    return checker, decide(checker, claim, 40)
 
 
 def confirmed(checker: Checker, claim, proof: Proved) -> int:
@@ -99,7 +101,7 @@ def test_an_observed_run_ends_with_the_step_that_breaks_the_claim():
     """The limit is 5; the step after it does not count."""
     count = number("count")
     claim = EachStep("counts", {"count": z3.ULT(count.next, 5), "reset": count.next == 0})
-    found = searched(bmc.search, counter(), claim, 9, hour)
+    found = searched(bmc.find_shortest, counter(), claim, 9, hour)
     assert isinstance(found, Refuted)
     assert [step.action for step in found.trace.steps] == ["count"] * 5
     assert all(state.keys() == {"count"} for state in found.trace.states)
@@ -148,7 +150,7 @@ def test_no_lasso_proves_nothing_where_there_are_infinitely_many_states():
     claim = LeadsTo(
         "shrinks", size.term == 0, size.term == -1, ("grow",), ("grow",), z3.BoolVal(False), ()
     )
-    said = Checker(grows, hour, Engines(searchers=()))._asked_for_proof(claim)
+    said = portfolio.proved(Engines().provers[0], grows, claim, (), hour)
     assert isinstance(said, Unknown)
     assert "infinitely many states" in said.reason
 
@@ -165,7 +167,7 @@ def test_depths_are_those_of_the_original():
     """A lasso has two extra steps, which only mark a place."""
     claim = reaches(5)
     assert reduced(counter(), claim).marks == 2
-    assert searched(bmc.search, counter(), claim, 3, hour) == HoldsTo(3, "bmc of lassos")
+    assert searched(bmc.find_shortest, counter(), claim, 3, hour) == HoldsTo(3, "bmc of lassos")
 
 
 def test_transforms_compose():
@@ -182,7 +184,7 @@ def test_transforms_compose():
     change = reduced(both, claim)
     change = change.then(cone(change.system, change.claim))
     assert "other" not in change.system.variable
-    found = change.back(bmc.search(change.system, change.claim, 5, hour))
+    found = change.back(bmc.find_shortest(change.system, change.claim, 5, hour))
     assert isinstance(found, Refuted)
     assert [state["other"] for state in found.trace.states] == [7, 7, 7, 7]
     replay_refutation(both, found.trace, claim)

@@ -12,14 +12,16 @@ from quorate.analysis.changes.hunks import with_new_names
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.cross_check import Contradicted, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
+from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import SingleFault
 from quorate.checker.layout import Layout, Mappable, placement_of
 from quorate.checker.notes import Note
 from quorate.checker.objectives import Estimate, takeovers_of
 from quorate.checker.parallel.run import Limits
+from quorate.checker.progress import Progress
 from quorate.checker.results import Mark, Result
-from quorate.checker.selection import Progress, Selection, solve
+from quorate.checker.selection import Selection
 from quorate.checker.takeovers import Takeover
 from quorate.errors import InputError, QuorateError
 from quorate.families.kit.takeovers import with_simulated

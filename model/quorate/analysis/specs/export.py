@@ -6,7 +6,7 @@ from typing import Any
 from quorate.analysis.specs.spec_input import Sizes, SpecSource, instance_of
 from quorate.checker.specs.model import SpecModel
 from quorate.engines.circuit import Circuit, aiger
-from quorate.errors import InputError
+from quorate.errors import InputError, UnsupportedTermError
 from quorate.spec.compiler import NotCompiled
 from quorate.spec.debugger import SAFETY
 from quorate.spec.instance import place_of
@@ -62,7 +62,7 @@ def _aiger(model: SpecModel) -> bytes:
             if isinstance(claim, EachStep)
             for action, formula in claim.formulas.items()
         ]
-    except TypeError as error:
+    except UnsupportedTermError as error:
         reason = (
             f"the spec cannot be converted to a finite circuit ({error}); bound each int with "
             "q.Range"

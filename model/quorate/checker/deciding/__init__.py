@@ -1,4 +1,4 @@
 """The route from a selection of claims to their results (docs/extending/architecture.md).
 
-Read `solve`, `batch`, `strategies`, `stages` and `accept`, in this order.
+Read `solve`, `batch`, `deciders`, `strategies`, `stages` and `accept`, in this order.
 """

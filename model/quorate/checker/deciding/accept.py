@@ -1,7 +1,6 @@
 """The only module that accepts a proof, or transfers a proof to another claim."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import cached_property
+from collections.abc import Callable, Mapping
 from weakref import WeakKeyDictionary
 
 from quorate.checker.claim import Claim
@@ -16,32 +15,25 @@ from quorate.engines.spec_search.search import ENGINE as SEARCH
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.systems import StoredSystem
 from quorate.evidence.first_order import AnySizeProof
-from quorate.evidence.obligation import Discharged, Obligation
-from quorate.evidence.proof_checker import ProofChecker
+from quorate.evidence.obligation import Discharged
+from quorate.evidence.proof_checker import InvariantChecker
 from quorate.evidence.replay import Replayer
 from quorate.evidence.translation.exploration import compare
 from quorate.spec.reading import is_built_in
 from quorate.system import Lemma, Property, Proved, Refuted, Sometimes, System, Unknown, Verdict
-from quorate.system.counting.bit_laws import needs_laws
-from quorate.system.transforms.reduction import reduced
 
 PROOF_CHECKER = "judge"
 
 
 class Acceptor:
-    """Checks the evidence about one system, and remembers every check that did not time out."""
+    """Hands each proof about one system to the proof checker, and replays each trace."""
 
     def __init__(
         self, system: System, remaining_seconds: Callable[[], float], discharged: Discharged
     ) -> None:
-        self._system = system
-        self._remaining_seconds = remaining_seconds
-        self._discharged = discharged
         self.stored = StoredSystem(system, discharged)
-        self._proof_checker = ProofChecker(system.definitions, discharged)
-        self._stages: dict[tuple[Lemma, ...], EvidenceError | None] = {}
-        self._system_error: tuple[EvidenceError | None, ...] = ()
-        self._proofs: list[tuple[Proved, Property]] = []
+        self._proofs = InvariantChecker(self.stored, remaining_seconds)
+        self._traces = Replayer(system)
 
     def by_invariant(self, asked: Property | Sometimes, proposed: Proved) -> Answer:
         """Accept a proof of a property or of an unreachable cover, or else return Unknown."""
@@ -57,75 +49,31 @@ class Acceptor:
     def ill_formed(self, claim: Property) -> Unknown | None:
         """What is wrong with the system or the claim, if anything. This is checked first, because
         every claim holds in a system without an initial state."""
-        error = self._error_in_system() or _raised(self.stored.well_formed.check_claim, claim)
+        error = _raised(self._proofs.check_system)
+        error = error or _raised(self.stored.well_formed.check_claim, claim)
         return Unknown(str(error), PROOF_CHECKER) if error else None
 
     def checked(self, claim: Property, verdict: Verdict) -> Verdict:
         """The verdict if its evidence passes the check, otherwise Unknown with the reason."""
-        error = None
-        if isinstance(verdict, Proved):
-            error = self.error_in_proof(claim, verdict)
-        elif isinstance(verdict, Refuted):
-            error = _raised(self._replayer.replay_refutation, verdict.trace, claim)
-        if error is None:
-            return verdict
-        reason = f"the result from {verdict.engine} failed independent validation: {error}"
-        return Unknown(reason, verdict.engine)
+        error = self.error_in(claim, verdict)
+        return rejected(verdict, error) if error else verdict
 
-    def error_in_proof(self, claim: Property, proof: Proved) -> EvidenceError | None:
-        """What is wrong with a proof, if anything."""
-        if any(valid is proof and proved == claim for valid, proved in self._proofs):
-            return None
-        lemmas = proof.invariant
-        if proof.reduced:
-            if not self._system.is_finite:
-                return EvidenceError("it rules out cycles, but there are infinitely many states")
-            # The reduced system is built again, independently of the engine.
-            transform = reduced(self._system, claim)
-            acceptor = Acceptor(transform.system, self._remaining_seconds, self._discharged)
-            error = acceptor.error_in_proof(transform.claim, Proved(lemmas, proof.engine))
-        else:
-            error = self._error_in_system() or self.error_in_lemmas(lemmas)
-            error = error or self._error_in(self.stored.obligations.claim(claim, lemmas), lemmas)
-        if error is None:
-            self._proofs.append((proof, claim))
-        return error
+    def error_in(self, claim: Property, verdict: Verdict) -> EvidenceError | None:
+        """What is wrong with a proof or a counterexample. Other verdicts have no evidence."""
+        if isinstance(verdict, Proved):
+            return _raised(self._proofs.check_proof, claim, verdict)
+        if isinstance(verdict, Refuted):
+            return _raised(self._traces.replay_refutation, verdict.trace, claim)
+        return None
 
     def error_in_lemmas(self, invariant: tuple[Lemma, ...]) -> EvidenceError | None:
         """What is wrong with an invariant, if anything."""
-        if error := _raised(self.stored.well_formed.check_lemmas, invariant):
-            return error
-        for stage in sorted({lemma.stage for lemma in invariant}):
-            assumed = tuple(lemma for lemma in invariant if lemma.stage <= stage)
-            if assumed not in self._stages:
-                error = self._error_in(self.stored.obligations.stage(assumed), assumed)
-                if error and self._remaining_seconds() <= 0:
-                    return error
-                self._stages[assumed] = error
-            if error := self._stages[assumed]:
-                return error
-        return None
+        return _raised(self._proofs.check_invariant, invariant)
 
-    def _error_in_system(self) -> EvidenceError | None:
-        if not self._system_error:
-            error = _raised(self.stored.well_formed.check_system)
-            error = error or self._error_in([self.stored.obligations.start], ())
-            if error and self._remaining_seconds() <= 0:
-                return error
-            self._system_error = (error,)
-        return self._system_error[0]
 
-    def _error_in(self, due: Iterable[Obligation], lemmas: Sequence[Lemma]) -> EvidenceError | None:
-        timeout = EvidenceError("timed out before the result could be validated")
-        if self._remaining_seconds() <= 0:
-            return timeout
-        by_laws = needs_laws(self._system, lemmas)
-        error = _raised(self._proof_checker.check, due, self._remaining_seconds, by_laws=by_laws)
-        return timeout if error and self._remaining_seconds() <= 0 else error
-
-    @cached_property
-    def _replayer(self) -> Replayer:
-        return Replayer(self._system)
+def rejected(verdict: Verdict, error: EvidenceError | str) -> Unknown:
+    reason = f"the result from {verdict.engine} failed independent validation: {error}"
+    return Unknown(reason, verdict.engine)
 
 
 def for_any_size(proof: AnySizeProof, engine: str) -> ProofFound:
@@ -183,9 +131,9 @@ def by_equivalence(query: Query, decided: Query, answer: Answer) -> Answer:
     return answer
 
 
-def _raised(check: Callable[..., object], *args: object, **kwargs: object) -> EvidenceError | None:
+def _raised(check: Callable[..., object], *args: object) -> EvidenceError | None:
     try:
-        check(*args, **kwargs)
+        check(*args)
     except EvidenceError as error:
         return error
     return None

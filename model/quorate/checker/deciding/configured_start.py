@@ -6,8 +6,9 @@ A property covers every assignment of roles, so an engine may start its trace wi
 from dataclasses import replace
 from typing import Protocol, runtime_checkable
 
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.portfolio import followed
+from quorate.checker.deciding.strategies import decide
 from quorate.system import Formula, Property, Refuted
 from quorate.system.evaluate import evaluator
 
@@ -44,7 +45,7 @@ def from_configured_start(
         claim, followed(restricted.system, claim, path, restricted.remaining_seconds)
     )
     if not isinstance(verdict, Refuted):
-        verdict = restricted.decide(claim, depth_bound)
+        verdict = decide(restricted, claim, depth_bound)
     if not isinstance(verdict, Refuted):
         return refuted
     return replace(verdict, shortest=refuted.shortest and len(verdict.trace) == len(path))

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from quorate.checker.deciding.accept import PROOF_CHECKER
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.query import Query, QueryKind
 from quorate.system import Always, Property, Proved, Refuted, Step, System, Trace, Unknown, Verdict
 from quorate.system.evaluate import evaluator

@@ -7,17 +7,20 @@ are stored under the names of their queries, so they survive edits of the model.
 import gzip
 import json
 import os
-from collections.abc import Callable, Sequence
+import zlib
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from quorate.checker.deciding.any_size import AnySizeProver
 from quorate.checker.deciding.certify import system_name
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.inferred import InferredInvariant, InferredLemma, Safety
 from quorate.checker.query import Query
 from quorate.errors import EvidenceError
+from quorate.evidence.certificates.systems import UNREADABLE
 from quorate.evidence.certificates.texts import sha256
 from quorate.evidence.first_order import AnySizeProof
 from quorate.evidence.first_order_data import claim_data, hints_data
@@ -28,7 +31,7 @@ from quorate.system.transforms.reduction import reduced
 
 @dataclass(frozen=True)
 class Hint:
-    """The stored evidence for one query. Recalling a bad hint may raise any exception."""
+    """The stored evidence for one query. Recalling a bad hint raises `EvidenceError`."""
 
     folder: Path
     query: Query
@@ -47,6 +50,11 @@ class Hint:
 
     def recall(self, checker: Checker, claim: Property) -> Verdict:
         """Return the stored verdict if its evidence passes the check."""
+        with _decoding():
+            proposed = self._stored_verdict(checker, claim)
+        return checker.confirm(claim, proposed)
+
+    def _stored_verdict(self, checker: Checker, claim: Property) -> Proved | Refuted:
         data = self._read()
         if "trace" in data:
             is_unchanged = data["digest"] == self._digest(checker, claim)
@@ -54,7 +62,7 @@ class Hint:
             if not (is_unchanged or self.query.is_about_reaching):
                 raise EvidenceError("the edited model may have a simpler counterexample")
             trace, shortest = Trace.from_json(data["trace"]), is_unchanged and data["shortest"]
-            return checker.confirm(claim, Refuted(trace, str(data["engine"]), shortest))
+            return Refuted(trace, str(data["engine"]), shortest)
         is_reduced = data["reduced"] is True
         system = reduced(checker.system, claim).system if is_reduced else checker.system
         found = [
@@ -62,7 +70,7 @@ class Hint:
             for x, source in zip(lemmas_of(data["found"], system), data["sources"], strict=True)
         ]
         invariant = _unpacked(data, checker.system.offered, found)
-        return checker.confirm(claim, Proved(invariant, str(data["engine"]), is_reduced))
+        return Proved(invariant, str(data["engine"]), is_reduced)
 
     def keep_for_any_size(self, prover: AnySizeProver, proof: AnySizeProof, engine: str) -> None:
         offered = prover.model.first_order.lemmas
@@ -71,13 +79,14 @@ class Hint:
 
     def recall_for_any_size(self, prover: AnySizeProver, claim: Safety) -> tuple[AnySizeProof, str]:
         """Return a checked proof from the stored lemmas and cores, and the engine's name."""
-        data, stored = self._read(), prover.model.stored
-        found = [
-            InferredInvariant(lemma.name, lemma.formula, source)
-            for lemma, source in zip(stored.lemmas_of(data["found"]), data["sources"], strict=True)
-        ]
-        invariant = _unpacked(data, stored.system.lemmas, found)
-        return prover.confirm(claim, invariant, stored.cores_of(data)), str(data["engine"])
+        stored = prover.model.stored
+        with _decoding():
+            data = self._read()
+            lemmas = zip(stored.lemmas_of(data["found"]), data["sources"], strict=True)
+            found = [InferredInvariant(x.name, x.formula, source) for x, source in lemmas]
+            invariant = _unpacked(data, stored.system.lemmas, found)
+            cores, engine = stored.cores_of(data), str(data["engine"])
+        return prover.confirm(claim, invariant, cores), engine
 
     def _digest(self, checker: Checker, claim: Property) -> str:
         asked = json.dumps([property_data(claim), self.query.claim.shown_along])
@@ -105,6 +114,14 @@ class Hint:
             draft.replace(self.file)
         finally:
             draft.unlink(missing_ok=True)
+
+
+@contextmanager
+def _decoding() -> Iterator[None]:
+    try:
+        yield
+    except (*UNREADABLE, OSError, EOFError, zlib.error) as error:
+        raise EvidenceError("the hint is missing or damaged, or the model has changed") from error
 
 
 def _packed(

@@ -13,6 +13,7 @@ from quorate.engines.contract import Houdini, Remaining
 from quorate.engines.inference.atoms import constants, formulas, subterms
 from quorate.engines.inference.search import ENGINE, Inference
 from quorate.engines.inference.sets import reading_everything
+from quorate.errors import UnsupportedTermError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.language import Role
 from quorate.spec.printing import lemma_source
@@ -80,7 +81,7 @@ class LemmaFinder:
             for number, formula in enumerate(lemmas, 1):
                 name, source = offered.get(formula, f"lemma {number} for {claim.name}"), ""
                 if self.spec is not None and formula not in offered:
-                    with suppress(TypeError):
+                    with suppress(UnsupportedTermError):
                         name, source = lemma_source(self.spec, formula)
                 proposal.append(InferredInvariant(name, formula, source))
             yield proposal

@@ -19,6 +19,7 @@ from quorate.engines.contract import (
 from quorate.engines.inference import sets
 from quorate.engines.predicates import large_sets
 from quorate.engines.unrolling import width
+from quorate.errors import EvidenceError, UnsupportedTermError
 from quorate.system import (
     Always,
     Ceases,
@@ -101,7 +102,7 @@ def _announced(engines: Mapping[str, Searcher]) -> Iterator[Searcher]:
 
 
 def _parallel(system: System) -> Mapping[str, Searcher]:
-    engines: dict[str, Searcher] = {bmc.ENGINE: bmc.search}
+    engines: dict[str, Searcher] = {bmc.ENGINE: bmc.find_shortest}
     if not system.is_enumerable:
         return engines | {
             integers.SPACER: integers.spacer,
@@ -189,7 +190,7 @@ class Engines:
     sufficient: Sufficiency = induction.sufficient
     invariants: Houdini = induction.inductive
     provers: tuple[Prover, ...] = (induction.prove,)
-    searchers: tuple[Searcher, ...] = (bmc.search, _all_states)
+    searchers: tuple[Searcher, ...] = (bmc.find_shortest, _all_states)
     liveness_searchers: tuple[LivenessSearcher, ...] = (_run_at_rest,)
     unbounded: Unbounded | None = Unbounded()
 
@@ -228,7 +229,7 @@ def _relevant(system: System, claim: Property, known: Sequence[Lemma]) -> Transf
 def _back(transform: Transform, verdict: Verdict) -> Verdict:
     try:
         return transform.back(verdict)
-    except TypeError as error:
+    except (EvidenceError, UnsupportedTermError) as error:
         return Unknown(f"the search gave up: {error}", verdict.engine)
 
 

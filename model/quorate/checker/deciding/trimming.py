@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from quorate.checker.claim import Expectation
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
 from quorate.checker.query import Query
 from quorate.engines.graph import MOST_TRIED, Graph
 from quorate.system import LeadsTo, Property, Refuted, Step, Trace, Verdict

@@ -4,11 +4,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.deciding.solve import solve
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.parallel.run import Limits
+from quorate.checker.progress import Progress
 from quorate.checker.query import ProofFound
 from quorate.checker.results import Result
-from quorate.checker.selection import Progress, Selection, solve
+from quorate.checker.selection import Selection
 from quorate.checker.specs.claims import spec_claim
 from quorate.checker.specs.files import SpecScenario, SpecSubject, sizes_in_words
 from quorate.checker.specs.model import compiled

@@ -15,7 +15,7 @@ from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.explanation import ShownMethod, explain
 from quorate.checker.specs.python_model import PythonModel, is_python_trace
-from quorate.errors import EvidenceError, InputError, Place
+from quorate.errors import EvidenceError, InputError, Place, UnsupportedTermError
 from quorate.evidence import spec_replay
 from quorate.evidence.replay import first_state
 from quorate.evidence.translation.agreement import Disagreement, Translation
@@ -187,7 +187,7 @@ class SpecModel:
         columns = (itertools.islice(fo.values(s.result, sizes), _MOST_FAIR + 1) for s in symbols)
         try:
             return math.prod(len([*column]) for column in columns) <= _MOST_FAIR
-        except TypeError:  # An int has no bounds.
+        except UnsupportedTermError:  # An int has no bounds.
             return False
 
     def run(self, trace: Trace) -> SpecRun:

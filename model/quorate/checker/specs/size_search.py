@@ -162,7 +162,7 @@ class SizeSearch:
             python.refuse_unlisted()
             system, claim = model.system, model.property_of(method)
             assert isinstance(claim, Always | EachStep)
-            search = partial(bmc.search, patience=remaining() / 8)
+            search = partial(bmc.find_shortest, patience=remaining() / 8)
             found = random_walks.search(system, claim, model.start, remaining) or searched(
                 search, system, claim, 4 * max(row), remaining
             )

@@ -40,7 +40,7 @@ class UngroundedBatch:
 
     scenario: SpecScenario
     search: ExplicitBatch
-    prove: Callable[[Query, AnySizeModel, float], Result]
+    prove: Callable[[Query, AnySizeSpecModel, float], Result]
     _error_proofs: dict[AnySizeModel, Result] = field(default_factory=dict)
     _grows_after: dict[int, bool] = field(default_factory=dict)
     hinted: Collection[Query] = field(default=(), kw_only=True)

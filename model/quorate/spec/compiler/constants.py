@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from functools import cache
 from typing import Any
 
+from quorate.errors import UnsupportedTermError
 from quorate.spec import types
 from quorate.spec.compiler import type_rules, values
 from quorate.spec.compiler.execution import labels_in
@@ -199,7 +200,8 @@ class Constants:
             return term
         try:
             return fo.literal(evaluate(term, {}, self.sizes), term.domain)
-        except (KeyError, TypeError):  # It ranges over a sort without a size, or over all numbers.
+        except (KeyError, UnsupportedTermError):
+            # It ranges over a sort without a size, or over all numbers.
             return term
 
 

@@ -216,7 +216,7 @@ class Expressions(Comprehensions):
                     self._comprehension(clauses, lambda: self._pair(key, item))
                 )
         what, remedy = REFUSED_EXPRESSIONS.get(
-            type(node), ("this expression", "see docs/protocols/language.md")
+            type(node), ("this expression", "see docs/protocols/proofs.md")
         )
         raise Refusal(f"{what} is not compiled; {remedy}")
 

@@ -560,9 +560,7 @@ _REMEDIES = {
 
 def why_refused(function: Any) -> str:
     name = str(getattr(function, "__name__", function))
-    advice = _REMEDIES.get(
-        name, "write it with the functions that docs/protocols/language.md lists"
-    )
+    advice = _REMEDIES.get(name, "write it with the functions that docs/protocols/proofs.md lists")
     if isinstance(getattr(function, "__self__", None), str):
         advice = 'compare whole strings, as in `word in ("reset", "restart")`'
     return f"{name} is not compiled; {advice}"

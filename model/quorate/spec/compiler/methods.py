@@ -81,7 +81,7 @@ class Methods:
         elif content.cls in SETS and hasattr(content.cls, name):
             result = self._set_method(target, content, name, arguments)
         if result is None:
-            advice = _REMEDIES.get(name, "see docs/protocols/language.md for the supported methods")
+            advice = _REMEDIES.get(name, "see docs/protocols/proofs.md for the supported methods")
             if isinstance(content, Container) and content.cls is list:
                 advice = "build a local list in one expression, or use a set"
             raise Refusal(f"{content.cls.__name__}.{name} is not compiled in this form; {advice}")

@@ -3,7 +3,7 @@
 The compilation is extended, so a spec with unbounded lists is often its own slice.
 
 Each step of the spec is a step of the slice, so a safety proof for the slice holds for the spec.
-The argument is in docs/extending/architecture.md#slices.
+The argument is in docs/extending/engines.md#slices.
 """
 
 import ast

@@ -162,7 +162,7 @@ class Statements(Expressions):
                 execution.fail(TRUE)
             case _:
                 what, remedy = REFUSED_STATEMENTS.get(
-                    type(node), ("this statement", "see docs/protocols/language.md")
+                    type(node), ("this statement", "see docs/protocols/proofs.md")
                 )
                 raise Refusal(f"{what} is not compiled; {remedy}")
 

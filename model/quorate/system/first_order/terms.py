@@ -16,6 +16,7 @@ from functools import lru_cache
 from typing import Any, TypeAlias, TypeVar, assert_never, cast
 from weakref import WeakValueDictionary
 
+from quorate.errors import UnsupportedTermError
 from quorate.system.actions import ActionKind
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
@@ -525,7 +526,7 @@ def closed(formula: Term) -> Term:
 
 def values(domain: Domain, sizes: Sizes, window: Window = None) -> Iterator[Scalar]:
     """Yields every value of the domain. An infinite domain has only the numbers in the `window`,
-    and raises `TypeError` without one."""
+    and raises `UnsupportedTermError` without one."""
     match domain:
         case Truth():
             yield from (False, True)
@@ -537,7 +538,7 @@ def values(domain: Domain, sizes: Sizes, window: Window = None) -> Iterator[Scal
             yield from range(low, high + 1)
         case Numbers(low, high):
             if window is None:
-                raise TypeError("unbounded integers cannot be enumerated")
+                raise UnsupportedTermError("unbounded integers cannot be enumerated")
             yield from (
                 n for n in window if (low is None or low <= n) and (high is None or n <= high)
             )

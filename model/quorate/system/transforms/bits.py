@@ -21,6 +21,7 @@ from typing import Any
 
 import z3
 
+from quorate.errors import UnsupportedTermError
 from quorate.system.connectives import If, equal, replaced
 from quorate.system.definitions import Definition
 from quorate.system.terms import TermNode, identity
@@ -58,8 +59,8 @@ class InBits:
 class Translation:
     """Translates formulas. An application of a function becomes the same bit-vector in all of them,
     which is a constant without a name, so that nothing else can use it. Everything that compares no
-    numbers stays as it is. Raises `TypeError` for a comparison of numbers that may be negative or
-    have no bound, and for constants without a name."""
+    numbers stays as it is. Raises `UnsupportedTermError` for a comparison of numbers that may be
+    negative or have no bound, and for constants without a name."""
 
     definitions: Sequence[Definition]
     _formulas: dict[TermNode, InBits] = field(default_factory=dict)
@@ -71,7 +72,9 @@ class Translation:
         """What `formula`, or any other term that is not a number, says in bits."""
         node = TermNode.of(formula)
         if any(head.is_nameless for head in node.symbols):
-            raise TypeError("a constant has no name and could be one of the translation's")
+            raise UnsupportedTermError(
+                "a constant has no name and could be one of the translation's"
+            )
         return self._formula(node) if node.has_numbers else InBits(formula)
 
     def body(self, definition: Definition) -> Term:
@@ -123,11 +126,11 @@ class Translation:
             case z3.Z3_OP_UNINTERPRETED if children:
                 (argument,) = children
                 if argument.head.is_integer:
-                    raise TypeError(f"{node.head.name!r} is a function of numbers")
+                    raise UnsupportedTermError(f"{node.head.name!r} is a function of numbers")
                 value = self._value(node.head.identity, argument)
                 more = width - _width(self._bounds[node.head.identity])
                 return replace(value, formula=z3.ZeroExt(more, value.formula)) if more else value
-        raise TypeError(f"cannot count {node.head.name!r} in bits")
+        raise UnsupportedTermError(f"cannot count {node.head.name!r} in bits")
 
     def _value(self, function: int, argument: TermNode) -> InBits:
         """The value of a defined function. Of a choice of sets it is a choice of values: then fewer
@@ -182,7 +185,7 @@ def _comparisons(term: TermNode) -> Iterator[TermNode]:
         elif node.kind in _COMPARED and len(node.children) == 2:
             yield node
         else:
-            raise TypeError(f"cannot say {node.head.name!r} of numbers in bits")
+            raise UnsupportedTermError(f"cannot say {node.head.name!r} of numbers in bits")
 
 
 def _bound(number: TermNode, bounds: Mapping[int, int]) -> int:
@@ -200,7 +203,7 @@ def _bound(number: TermNode, bounds: Mapping[int, int]) -> int:
             return max(_bound(part, bounds) for part in number.children[1:])
         case z3.Z3_OP_UNINTERPRETED if number.head.identity in bounds:
             return bounds[number.head.identity]
-    raise TypeError(f"cannot bound {number.head.name!r} from 0 upwards")
+    raise UnsupportedTermError(f"cannot bound {number.head.name!r} from 0 upwards")
 
 
 def _width(most: int) -> int:

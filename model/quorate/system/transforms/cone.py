@@ -7,6 +7,7 @@ from functools import partial
 
 import z3
 
+from quorate.errors import EvidenceError
 from quorate.system import Action, Always, Formula, Lemma, Step, System, Trace, Value
 from quorate.system.connectives import And
 from quorate.system.interpreter import Interpreter
@@ -67,8 +68,8 @@ def _narrowed(action: Action, matter: set[str]) -> Action:
 
 
 def completed(system: System, trace: Trace) -> Trace:
-    """A run of a part of `system`, completed to a run of the whole. Raises `TypeError` if there is
-    none."""
+    """A run of a part of `system`, completed to a run of the whole. Raises `EvidenceError` if there
+    is none."""
     interpreter = Interpreter(system)
     before = initial = _first(system, trace.initial)
     steps = []
@@ -87,6 +88,6 @@ def _first(system: System, seen: Mapping[str, Value]) -> dict[str, Value]:
     solver = z3.SimpleSolver(z3.Context())
     solver.add(And(*system.full_initial, *agrees).translate(solver.ctx))
     if solver.check() != z3.sat:
-        raise TypeError("the initial formulas leave no state")
+        raise EvidenceError("the initial formulas leave no state")
     model = solver.model().translate(z3.main_ctx())
     return {v.name: concrete(model.eval(v.term, model_completion=True)) for v in system.variables}

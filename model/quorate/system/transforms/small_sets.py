@@ -27,6 +27,7 @@ from operator import and_, or_
 
 import z3
 
+from quorate.errors import UnsupportedTermError
 from quorate.system.connectives import And, If, Not, Or, replaced
 from quorate.system.terms import TermNode, constants
 from quorate.system.variables import Formula, Term
@@ -38,8 +39,8 @@ def uniform(
     width: int, formulas: Sequence[Formula], sets: Sequence[Term]
 ) -> tuple[Sequence[Formula], Sequence[Term]]:
     """The simplified `formulas` about sets of `width`, and what `sets` are if they hold. For a set
-    without its lowest member, `whole` returns the complete set. Raises `TypeError` for formulas
-    that do not treat all members alike.
+    without its lowest member, `whole` returns the complete set. Raises `UnsupportedTermError` for
+    formulas that do not treat all members alike.
 
     Everything that depends on a particular member, or on the number of members, is left open. A set
     with given members becomes any set; "the number of members is odd" and "the third node is a
@@ -132,8 +133,8 @@ def _shortened(kind: int, children: Sequence[TermNode]) -> TermNode | None:
 
 @dataclass
 class _Usage:
-    """What `formulas` say about sets of `width`, and how `sets` are built. Raises `TypeError` for
-    formulas that do not treat all members alike."""
+    """What `formulas` say about sets of `width`, and how `sets` are built. Raises
+    `UnsupportedTermError` for formulas that do not treat all members alike."""
 
     width: int
     formulas: Sequence[TermNode]
@@ -177,26 +178,26 @@ class _Usage:
             if shortened is not None:
                 self.shortened[node] = shortened
         elif any(child.is_bits(self.width) for child in children):
-            raise TypeError(f"{node.head.name!r} is not said of all members alike")
+            raise UnsupportedTermError(f"{node.head.name!r} is not said of all members alike")
         return [(child, True) for child in children]
 
 
 class AmongFew:
     """What `formulas` say about a few members of their sets of `width`, and the restriction of each
     of `sets` to these members. `spare` are additional places for ordinary members, which the caller
-    may select. Raises `TypeError` for formulas that do not treat all members alike, and if no
-    ordinary member is left."""
+    may select. Raises `UnsupportedTermError` for formulas that do not treat all members alike, and
+    if no ordinary member is left."""
 
     def __init__(
         self, width: int, formulas: Sequence[Formula], sets: Sequence[Term], spare: int
     ) -> None:
         if not all(TermNode.of(term).is_bits(width) for term in sets):
-            raise TypeError("a set is of others")
+            raise UnsupportedTermError("a set is of others")
         formulas, sets = uniform(width, formulas, sets)
         nodes = [TermNode.of(term) for term in sets]
         usage = _Usage(width, [*map(TermNode.of, formulas)], nodes)
         if len(usage.shortened) >= width:
-            raise TypeError("all members may be special")
+            raise UnsupportedTermError("all members may be special")
         self._usage, self._context = usage, formulas[0].ctx
         self._special = max(1, len(usage.shortened))
         chosen = self._special + len(usage.apart)
@@ -271,7 +272,7 @@ class AmongFew:
                 members = self._constant(self._size)
                 self._constants.append(members)
                 return members
-        raise TypeError(f"{node.head.name!r} is not said of all members alike")
+        raise UnsupportedTermError(f"{node.head.name!r} is not said of all members alike")
 
     def _truth(self) -> Formula:
         return z3.Bool(next(self._names), self._context)

@@ -47,8 +47,8 @@ class Transform:
 
     def back(self, verdict: Verdict) -> Verdict:
         """The answer about `system`, converted to an answer about the original. A proof without a
-        way back stays a proof about `system`, and says so. Raises `TypeError` for a run that cannot
-        be converted."""
+        way back stays a proof about `system`, and says so. Raises `EvidenceError` for a run that
+        cannot be converted."""
         verdict = replace(
             verdict, engine=f"{verdict.engine} of {self.of}" if self.of else verdict.engine
         )

@@ -195,7 +195,7 @@ def test_the_searches_find_the_same_shortest_length_and_no_proof_is_refuted(mode
     system, claim = of_states(model.system, data.draw(st.sampled_from(claims_about(model, name))))
     explored = system_search.search(system, claim, DEEPEST, fuel(STATES))
     depth = len(explored.trace) if isinstance(explored, Refuted) else reached(explored)
-    bounded = bmc.search(system, claim, depth, hour)
+    bounded = bmc.find_shortest(system, claim, depth, hour)
     if isinstance(explored, Refuted):
         assert isinstance(bounded, Refuted)
         assert len(bounded.trace) == depth
@@ -404,7 +404,7 @@ def test_a_lasso_is_found_if_and_only_if_the_graph_of_all_states_has_one(model, 
     claim = data.draw(st.sampled_from(progress_about(model, name)))
     shortest = runs.shortest_lasso(claim)
     depth_bound = 4 if shortest is None else min(shortest, 6 if TIMES == 1 else 8)
-    found = searched(bmc.search, system, claim, depth_bound, hour)
+    found = searched(bmc.find_shortest, system, claim, depth_bound, hour)
     if shortest is None or shortest > depth_bound:
         assert found == HoldsTo(depth_bound, "bmc of lassos")
     else:

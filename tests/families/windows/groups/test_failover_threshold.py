@@ -76,7 +76,7 @@ def begins(model: Groups, counted: Counted, lost: str, failovers: int) -> bool:
         *action.guard,
     ]
     claim = Always("never", z3.Not(z3.And(*wrong)))
-    return isinstance(bmc.search(model.system, claim, 12, lambda: 3600.0), Refuted)
+    return isinstance(bmc.find_shortest(model.system, claim, 12, lambda: 3600.0), Refuted)
 
 
 FOUR = of("ABCD", possible_owners=("A", "B", "C"))

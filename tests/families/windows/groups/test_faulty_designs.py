@@ -161,7 +161,7 @@ def test_each_design_gets_the_expected_verdict(design):
 def test_a_group_is_refuted_although_it_takes_more_steps_to_move_than_are_searched(
     monkeypatch, golden
 ):
-    monkeypatch.setattr("quorate.engines.bmc.search", lambda *_: Unknown("not asked", "bmc"))
+    monkeypatch.setattr("quorate.engines.bmc.find_shortest", lambda *_: Unknown("not asked", "bmc"))
     verdict, told = answer(LARGE, "can-be-drained of G")
     assert verdict == "refuted"
     golden(told)

@@ -296,13 +296,15 @@ def test_a_mutant_is_refuted_at_its_depth_and_the_original_is_proved(mutant, of,
     broken = mutant.mutate(real)
     claim = make(broken, "G")
     known = induction.inductive(broken.system, broken.system.offered, hour)
-    for search in (bmc.search, system_search.search)[: 1 if isinstance(claim, LeadsTo) else 2]:
+    for search in (bmc.find_shortest, system_search.search)[
+        : 1 if isinstance(claim, LeadsTo) else 2
+    ]:
         found = searched(search, broken.system, claim, steps, hour, known)
         assert isinstance(found, Refuted)
         assert len(found.trace) == steps
         replay_refutation(broken.system, found.trace, claim)
     honest = make(real, "G")
-    assert isinstance(searched(bmc.search, real.system, honest, steps, hour), HoldsTo)
+    assert isinstance(searched(bmc.find_shortest, real.system, honest, steps, hour), HoldsTo)
     assert is_proved(real.system, honest)
 
 

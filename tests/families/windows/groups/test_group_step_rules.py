@@ -135,7 +135,7 @@ def test_a_step_property_mentions_the_expected_labels(make, labels):
 def test_a_rule_notices_a_step_of_each_of_its_labels_that_may_do_anything(make, label):
     mutate = replace(MODEL, rewriting=lambda system: anything(system, label, about=KEY))
     found = searched(
-        bmc.search, mutate.system, about(make(mutate, "G"), label, mutate), 3, lambda: 3600.0
+        bmc.find_shortest, mutate.system, about(make(mutate, "G"), label, mutate), 3, lambda: 3600.0
     )
     assert isinstance(found, Refuted)
     assert mutate.system.action[found.trace.steps[-1].action].label is label

@@ -180,6 +180,6 @@ def test_what_an_isolated_node_runs_is_remembered(label):
     model = Groups(CLUSTER, Assumptions((BUILD,), Detection.EVENTUAL))
     mutate = replace(model, rewriting=lambda system: anything(system, label))
     claim = about(stale_remembered(mutate, BUILD), label, mutate)
-    found = searched(bmc.search, mutate.system, claim, 3, lambda: 3600.0)
+    found = searched(bmc.find_shortest, mutate.system, claim, 3, lambda: 3600.0)
     assert isinstance(found, Refuted)
     assert mutate.system.action[found.trace.steps[-1].action].label is label

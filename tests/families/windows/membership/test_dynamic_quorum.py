@@ -171,7 +171,7 @@ def test_votes_change_by_a_majority_before_and_after(guard, mutant, make_propert
         known = induction.inductive(kept.system, kept.system.offered, hour)
         holds = isinstance(proved(induction.prove, kept.system, claim, known, hour), Proved)
         assert holds is (kept is model), guard
-    found = searched(bmc.search, kept.system, claim, shortest, hour)
+    found = searched(bmc.find_shortest, kept.system, claim, shortest, hour)
     assert isinstance(found, Refuted)
     assert len(found.trace.steps) == shortest
 

@@ -139,7 +139,7 @@ def test_the_reference_loses_a_forced_change_in_as_many_steps():
     assumed = forced_side_wins_unprevented(cluster).scenario.assumptions
     model, reference = Membership(cluster, assumed), PlainForce(cluster, assumed)
     claim = forced_side_wins(model)
-    found = searched(bmc.search, model.system, claim, 8, lambda: 3600.0)
+    found = searched(bmc.find_shortest, model.system, claim, 8, lambda: 3600.0)
     assert isinstance(found, Refuted)
     assert len(found.trace.steps) == lost_after(model, reference)
 

@@ -132,7 +132,7 @@ def test_nobody_comes_into_a_partition_along_with_others(label):
 
     mutated = replace(model, rewriting=with_the_last_node)
     change = observed(mutated.system, members_connected(mutated))
-    found = bmc.search(change.system, change.claim, 4, lambda: 3600.0)
+    found = bmc.find_shortest(change.system, change.claim, 4, lambda: 3600.0)
     assert isinstance(found, Refuted)
     assert mutated.system.action[found.trace.steps[-1].action].label is label
 
@@ -146,6 +146,6 @@ def test_nobody_comes_into_a_partition_along_with_others(label):
 def test_a_rule_notices_a_step_of_each_of_its_labels_that_may_do_anything(make_rule, model, label):
     mutated = replace(model, rewriting=lambda system: anything(system, label))
     change = observed(mutated.system, make_rule(mutated))
-    found = bmc.search(change.system, change.claim, 2, lambda: 3600.0)
+    found = bmc.find_shortest(change.system, change.claim, 2, lambda: 3600.0)
     assert isinstance(found, Refuted)
     assert mutated.system.action[found.trace.steps[-1].action].label is label

@@ -74,7 +74,7 @@ def test_no_search_breaks_what_is_proved_of_the_real_rules(cluster) -> None:
     formulas = [case.make_property(model).formula for case in cases]
     claim = Always("all", z3.And(*formulas))
     depth = 5 - len(cluster.nodes)
-    assert bmc.search(model.system, claim, depth, hour) == HoldsTo(depth, bmc.ENGINE)
+    assert bmc.find_shortest(model.system, claim, depth, hour) == HoldsTo(depth, bmc.ENGINE)
     found = system_search.search(model.system, claim, depth, fuel(100))
     assert isinstance(found, HoldsTo | Proved)
 
@@ -116,7 +116,7 @@ def test_room_for_a_third_partition_shortens_no_counterexample(case):
     first moment in which two are running."""
     model = with_three(case)
     system, claim = of_states(model.system, case.make_property(model))
-    found = bmc.search(system, claim, case.shortest, hour)
+    found = bmc.find_shortest(system, claim, case.shortest, hour)
     assert isinstance(found, Refuted)
     assert len(found.trace) == case.shortest
 
@@ -130,4 +130,4 @@ def test_what_is_proved_with_two_partitions_is_proved_with_three(of):
     for make_property in SAFETY:
         claim = make_property(model)
         assert isinstance(induction.prove(model.system, claim, known, hour), Proved)
-        assert bmc.search(model.system, claim, 2, hour) == HoldsTo(2, bmc.ENGINE)
+        assert bmc.find_shortest(model.system, claim, 2, hour) == HoldsTo(2, bmc.ENGINE)

@@ -40,7 +40,7 @@ def test_asking_each_node_finds_nothing_else(of, allowed, monkeypatch):
 
     def found():
         never = covers.a_stop_is_allowed(model).never
-        return type(bmc.search(model.system, never, 2, lambda: 3600.0))
+        return type(bmc.find_shortest(model.system, never, 2, lambda: 3600.0))
 
     assert found() is (Refuted if allowed else HoldsTo)
     places = {name: place for place, name in enumerate(of.node_names)}

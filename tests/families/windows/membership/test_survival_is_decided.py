@@ -8,7 +8,8 @@ import pytest
 
 from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.deciding.certify import statement
-from quorate.checker.deciding.decide import Checker
+from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.strategies import FIND_OUT, decide
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.solvers import recheck
@@ -67,7 +68,7 @@ def test_survival_is_proved_and_the_certificate_confirmed(votes, cabled, promise
     model, end = claim.scenario.model(), time.monotonic() + 300
     checker = Checker(model.system, lambda: end - time.monotonic())
     asked = claim.make_property(model)
-    proof = checker.find_out(asked, claim.depth_bound)
+    proof = decide(checker, asked, claim.depth_bound, strategy=FIND_OUT)
     assert isinstance(proof, Proved), proof
     about = statement(Query(claim, QueryKind.CLAIM))
     for name, text in certificate(checker.stored, about, asked, proof, "c/c.json").items():

@@ -52,7 +52,7 @@ def test_reading_the_witness_matters_where_two_halves_can_hold_it(of, rests):
     assert rests_on_the_witness(of) is rests
     assert len(list(partition_in_time_if_unread(of))) == int(rests)
     model = Membership(of, UNREAD)
-    found = bmc.search(model.system, no_partition_in_time(model), 4, lambda: 3600.0)
+    found = bmc.find_shortest(model.system, no_partition_in_time(model), 4, lambda: 3600.0)
     assert isinstance(found, Refuted if rests else HoldsTo)
 
 
@@ -89,7 +89,7 @@ def test_nobody_is_left_behind_where_a_change_needs_every_node(of, claimed):
     for claim in changes(of):
         model = Membership(of)
         reached = claim.make_cover(model).never
-        assert isinstance(bmc.search(model.system, reached, 4, lambda: 3600.0), Refuted)
+        assert isinstance(bmc.find_shortest(model.system, reached, 4, lambda: 3600.0), Refuted)
 
 
 def test_what_is_assumed_of_changes_is_said(golden):

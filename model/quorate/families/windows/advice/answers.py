@@ -11,9 +11,10 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.checker.cross_check import Contradicted
 from quorate.checker.family import Family
 from quorate.checker.parallel.run import Limits, run
+from quorate.checker.progress import Progress
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import Result
-from quorate.checker.selection import Progress, Selection
+from quorate.checker.selection import Selection
 from quorate.families.windows.advice.separation import with_moves_made
 from quorate.families.windows.config import Cluster, exposure_after, is_moved
 from quorate.families.windows.readers import Imported

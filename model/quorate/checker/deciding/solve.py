@@ -1,0 +1,137 @@
+"""Sends the queries of a selection to the workers, except those that other answers settle."""
+
+import enum
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.checker.deciding.accept import by_generalisation
+from quorate.checker.deciding.accepted_faults import with_accepted_faults
+from quorate.checker.deciding.completion import explained
+from quorate.checker.deciding.shared_answers import SharedAnswers
+from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries
+from quorate.checker.parallel.run import Limits, run
+from quorate.checker.progress import Progress
+from quorate.checker.query import Query
+from quorate.checker.results import Result
+from quorate.checker.selection import Selection
+from quorate.checker.specs.translations import left_for_search
+
+
+class _Wave(enum.IntEnum):
+    """When a query is asked. The answers of an earlier wave may make it unnecessary."""
+
+    AT_ONCE = enum.auto()
+    UNLESS_SMALLER_IS_REFUTED = enum.auto()
+    UNLESS_GENERAL_IS_PROVED = enum.auto()
+
+
+def _wave_of(query: Query, *, certify: bool) -> _Wave:
+    """Return the query's wave. A certificate needs a proof of the claim itself."""
+    smaller, general = query.claim.unless_refuted, query.claim.follows_from
+    if general is not None and not certify and general.unless_refuted != query.claim:
+        return _Wave.UNLESS_GENERAL_IS_PROVED
+    return _Wave.AT_ONCE if smaller is None else _Wave.UNLESS_SMALLER_IS_REFUTED
+
+
+def solve(
+    selection: Selection,
+    limits: Limits,
+    progress: Progress | None = None,
+    *,
+    certify: bool = False,
+    explain: bool = False,
+    shared: SharedAnswers | None = None,
+) -> list[Result]:
+    """The results of the selection, in order. With `certify`, proofs have their certificates. With
+    `explain`, the causes of counterexamples are searched while the workers go on. What is
+    `shared` already is not asked again, and new answers are added there."""
+    return solve_together(
+        [selection], limits, progress, certify=certify, explain=explain, shared=shared
+    )[0]
+
+
+def solve_together(
+    selections: Sequence[Selection],
+    limits: Limits,
+    progress: Progress | None = None,
+    *,
+    certify: bool = False,
+    explain: bool = False,
+    shared: SharedAnswers | None = None,
+) -> list[list[Result]]:
+    """Solves all selections as `solve` does, with shared workers that reuse their proofs."""
+    source = JoinedQueries(tuple(selections))
+    progress, queries = progress or Progress(), source.queries()
+    progress.total += len(queries)
+    answered: list[Result] = []
+
+    def ask_workers(places: Sequence[int]) -> None:
+        chosen = [queries[place] for place in places]
+        part = ChosenQueries(source, tuple(places), tuple(query.title for query in chosen))
+        arriving = run(
+            chosen,
+            limits,
+            certify=certify,
+            source=part,
+            watch=progress.waiting,
+            engines=progress.running,
+        )
+        for result in explained(arriving) if explain else arriving:
+            answered.append(result)
+            progress.done += 1
+            if shared:
+                shared.add(result)
+
+    waves = defaultdict[_Wave, dict[int, Query]](dict)
+    for place, query in enumerate(queries):
+        waves[_wave_of(query, certify=certify)][place] = query
+    with progress.doing():
+        for wave in sorted(waves):
+            refuted = {result.claim for result in answered if result.counterexample is not None}
+            answers = {result.claim: result.answer for result in answered if result.is_claim}
+            may_follow = wave is _Wave.UNLESS_GENERAL_IS_PROVED
+            places = []
+            for place, query in waves[wave].items():
+                if query.claim.unless_refuted in refuted:
+                    progress.total -= 1
+                elif may_follow and (proof := by_generalisation(query, answers)):
+                    answered.append(Result(query, proof, 0.0, {}))
+                    progress.done += 1
+                elif shared and (known := shared.get(query)):
+                    answered.append(known)
+                    progress.done += 1
+                else:
+                    places.append(place)
+            if places:
+                ask_workers(places)
+        answered = _searched_again(source, answered, limits, progress)
+    completed = ((selection, selection.completed(answered)) for selection in selections)
+    return [
+        with_accepted_faults(selection, results, limits) if selection.by_user else results
+        for selection, results in completed
+    ]
+
+
+@dataclass(frozen=True)
+class _WithoutCompiler:
+    """The queries at some places of a source, each with its spec's disagreement with CPython."""
+
+    source: JoinedQueries
+    disagreements: Mapping[int, str]
+
+    def queries(self) -> Sequence[Query]:
+        every = self.source.queries()
+        return [replace(every[n], disagreement=text) for n, text in self.disagreements.items()]
+
+
+def _searched_again(
+    source: JoinedQueries, results: list[Result], limits: Limits, progress: Progress
+) -> list[Result]:
+    """Let the explicit search replace the proofs that a disagreement withdraws."""
+    if not (left := left_for_search(results)):
+        return results
+    places = {place: left[query] for place, query in enumerate(source.queries()) if query in left}
+    again = _WithoutCompiler(source, places)
+    searched = run(again.queries(), limits, certify=False, source=again, watch=progress.waiting)
+    return [*(result for result in results if result.query not in left), *searched]
