@@ -8,6 +8,7 @@ from typing import Any, TypeAlias
 
 from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.analysis.inputs import Inputs, StatusOnlyError, read_inputs, snapshot_of
+from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
 from quorate.checker.cross_check import cross_checked
@@ -317,7 +318,7 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
     estimate = Estimate(loaded)
     results = cross_checked(loaded, results, lambda: [*estimate.takeovers, *outcomes()])
     drawn, written = writer.write(placed(loaded, results), called, everything=complete)
-    noted = selection.noted(loaded, results)
+    noted = with_accepted_notes(selection, loaded, results)
     return Checked(
         noted, drawn, differences, complete, written, estimate=estimate if complete else None
     )

@@ -1,4 +1,4 @@
-"""Selects the claims to decide about a configuration, and marks the accepted results."""
+"""Selects the claims to decide about a configuration, and puts their results in order."""
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -6,12 +6,10 @@ from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
 from typing import Any, Self
 
-from quorate.checker.claim import Acceptance, Claim, Expectation
+from quorate.checker.claim import Claim, Expectation
 from quorate.checker.deciding.completion import complete_results, with_earned_limit
 from quorate.checker.family import Family, Loaded
-from quorate.checker.fault_scope import quoted
 from quorate.checker.note_types import Doubt
-from quorate.checker.notes import Note, NoteKind
 from quorate.checker.query import SHOWN_COVER, Query, QueryKind, queries_about
 from quorate.checker.results import IMPORTER, Result
 from quorate.checker.single_faults import divided
@@ -53,7 +51,7 @@ class Selection:
 
     def claims(self) -> Sequence[Claim]:
         """The selected claims. Raises `InputError` for a name that no claim has."""
-        claims = self._applicable()
+        claims = self.applicable()
         names = [title for name in self.names for title in self._row(name, claims) or [name]]
         for name in names:
             if not any(is_called(claim, [name]) for claim in claims):
@@ -69,7 +67,7 @@ class Selection:
 
     def required_claims(self) -> list[Claim]:
         """The claims that the user's file requires by name."""
-        return _with_companions(self._applicable(), self._required) if self._required else []
+        return _with_companions(self.applicable(), self._required) if self._required else []
 
     @property
     def _required(self) -> Sequence[str]:
@@ -110,25 +108,6 @@ class Selection:
             for result, (_, reason) in zip(completed, known, strict=True)
         ]
 
-    def noted(self, loaded: Loaded[Any], results: Sequence[Result]) -> Loaded[Any]:
-        """`loaded` with its notes accepted, and a warning for each acceptance that matches no note
-        or refutation. There is none if one of its claims was not selected."""
-        acceptances = self.family.acceptances(self.config)
-        decided = {result.claim.title for result in results}
-        skipped = [c for c in self._applicable() if c.title not in decided] if acceptances else []
-        # An undecided fault may still cause a failure.
-        unknown = (r.claim for r in results if r.claim.fault and r.is_undecided)
-        accepted = (r.claim for r in results if r.accepted)
-        matched = [*divided(skipped, acceptances), *unknown, *accepted]
-        notes = loaded.notes_as_accepted()
-        used = {a.note for a in acceptances for n in notes if n.accepted and loaded.accepts(a, n)}
-        notes += [
-            _unused(acceptance, loaded.notes)
-            for acceptance in acceptances
-            if acceptance.note not in used and not any(map(acceptance.matches, matched))
-        ]
-        return replace(loaded, notes=tuple(notes))
-
     def _accepted(self, result: Result) -> str:
         if result.counterexample is None or result.query.expectation is Expectation.REFUTED:
             return ""
@@ -160,7 +139,9 @@ class Selection:
             for claim in claims
         ]
 
-    def _applicable(self) -> list[Claim]:
+    def applicable(self) -> list[Claim]:
+        """Every claim about the configuration, whether it is selected or not."""
+
         def claims_of(config: Any) -> Iterator[Claim]:
             yield from self.family.claims(config)
             if self.names:
@@ -206,21 +187,6 @@ class VariantSelection(Selection):
     def claims(self) -> Sequence[Claim]:
         claims = self._with_promises(lambda c: [*self.family.variants(c)][self.index].claims)
         return [claim for claim in claims if is_called(claim, [*(self.only or self.names)])]
-
-
-def _unused(acceptance: Acceptance, notes: Sequence[Note]) -> Note:
-    if not acceptance.note:
-        group = f" for {acceptance.group!r}" if acceptance.group else ""
-        fault = f" with the fault {quoted([acceptance.fault])}" if acceptance.fault else ""
-        text = (
-            f"the [[accept]] entry for {acceptance.claim!r}{group}{fault} matches no finding; "
-            "correct it or"
-        )
-    elif any(note.id == acceptance.note for note in notes):
-        text = f"the note {acceptance.note!r} cannot be accepted, so this entry does nothing;"
-    else:
-        text = f"the [[accept]] entry for {acceptance.note!r} matches no note; correct it or"
-    return Note(NoteKind.WARNING, acceptance.place, f"{text} remove it", id="unused-acceptance")
 
 
 def is_called(claim: Claim, names: Sequence[str]) -> bool:

@@ -12,7 +12,6 @@ and is not trusted: afterwards, the kernel rejects the proof unless every goal i
 """
 
 from collections.abc import Callable, Iterable, Sequence
-from functools import partial
 
 from quorate.errors import EvidenceError
 from quorate.evidence.abstractions import BitEncoder
@@ -34,7 +33,8 @@ class InvariantChecker:
         self._stored = stored
         self._remaining_seconds = remaining_seconds
         self._checker = ProofChecker(stored.system.definitions, stored.discharged)
-        self._errors: dict[object, str | None] = {}
+        self._is_well_formed = False
+        self._errors: dict[tuple[Lemma, ...], str | None] = {}
         self._valid: list[tuple[Proved, Property]] = []
 
     def check_proof(self, claim: Property, proof: Proved) -> None:
@@ -46,26 +46,24 @@ class InvariantChecker:
         else:
             self.check_system()
             self.check_invariant(proof.invariant)
-            self._check_implication(claim, proof.invariant)
+            implication = self._stored.obligations.claim(claim, proof.invariant)
+            self._discharge(implication, proof.invariant)
         self._valid.append((proof, claim))
 
     def check_system(self) -> None:
         """Check that there is an initial state, without which every property would hold."""
-        self._once("well formed", self._stored.well_formed.check_system)
-        self._once("start", lambda: self._discharge([self._stored.obligations.start], ()))
+        if not self._is_well_formed:
+            self._stored.well_formed.check_system()
+            self._is_well_formed = True
+        self._discharge_once([self._stored.obligations.start], ())
 
     def check_invariant(self, invariant: tuple[Lemma, ...]) -> None:
-        """Check the lemmas in the order of their stage numbers. Each may assume earlier stages."""
+        """Check the lemmas in the order of `Lemma.stage`. Each may assume the earlier ones."""
         self._stored.well_formed.check_lemmas(invariant)
         for stage in sorted({lemma.stage for lemma in invariant}):
             assumed = tuple(lemma for lemma in invariant if lemma.stage <= stage)
-            self._once(assumed, partial(self._check_initiation_and_consecution, assumed))
-
-    def _check_initiation_and_consecution(self, assumed: tuple[Lemma, ...]) -> None:
-        self._discharge(self._stored.obligations.stage(assumed), assumed)
-
-    def _check_implication(self, claim: Property, invariant: tuple[Lemma, ...]) -> None:
-        self._discharge(self._stored.obligations.claim(claim, invariant), invariant)
+            initiation_and_consecution = self._stored.obligations.stage(assumed)
+            self._discharge_once(initiation_and_consecution, assumed)
 
     def _check_reduced(self, claim: Property, proof: Proved) -> None:
         """Check a proof about the reduction to an invariant, which is built again here."""
@@ -87,18 +85,18 @@ class InvariantChecker:
                 raise EvidenceError(_TIMED_OUT) from None
             raise
 
-    def _once(self, key: object, check: Callable[[], None]) -> None:
-        """Run a check that many proofs share, or repeat its outcome unless it timed out."""
-        if key not in self._errors:
+    def _discharge_once(self, obligations: Iterable[Obligation], lemmas: tuple[Lemma, ...]) -> None:
+        """Discharge the obligations of these lemmas, or repeat the outcome unless it timed out."""
+        if lemmas not in self._errors:
             try:
-                check()
+                self._discharge(obligations, lemmas)
             except EvidenceError as error:
                 if self._remaining_seconds() > 0:
-                    self._errors[key] = str(error)
+                    self._errors[lemmas] = str(error)
                 raise
-            self._errors[key] = None
-        if self._errors[key] is not None:
-            raise EvidenceError(self._errors[key])
+            self._errors[lemmas] = None
+        if self._errors[lemmas] is not None:
+            raise EvidenceError(self._errors[lemmas])
 
 
 class ProofChecker:

@@ -6,6 +6,7 @@ import threading
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 import z3
@@ -97,5 +98,5 @@ def limited(context: Any, seconds: float, operation: Callable[[], Any]) -> Any:
 
 def solved(solver: Any, seconds: float, *assumed: Any) -> Any:
     """z3's answer, which is unknown after so many CPU seconds."""
-    answer = limited(solver.ctx, seconds, lambda: solver.check(*assumed))
+    answer = limited(solver.ctx, seconds, partial(solver.check, *assumed))
     return z3.unknown if answer is None else answer

@@ -1,5 +1,6 @@
 """The order of the engines saves time, and changes neither a verdict nor a counterexample."""
 
+import math
 import re
 from pathlib import Path
 
@@ -7,6 +8,7 @@ import pytest
 
 from quorate.checker.deciding import strategies
 from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.portfolio import Engines, Unbounded
 from quorate.checker.deciding.strategies import REACH_IN_SPEC, REFUTE_SPEC, decide
 from quorate.engines import bmc, ic3, random_walks
 from quorate.system import Action, Always, Proved, Refuted, Sometimes, System, Trace
@@ -76,3 +78,16 @@ def test_a_type_error_in_an_engine_is_not_mistaken_for_an_unsupported_term(monke
     monkeypatch.setattr(ic3, "Circuit", lambda: None)
     with pytest.raises(TypeError, match="argument"):
         decide(Checker(EVEN, minute), Always("never five", COUNT.term != 5), 20)
+
+
+@pytest.mark.parametrize("share", [1, 1 / 2])
+def test_a_share_of_unlimited_time_is_unlimited(share):
+    assert Checker(EVEN, lambda: math.inf).share_of_time(share)() == math.inf
+
+
+def test_a_wrong_trace_from_one_quick_engine_does_not_stop_the_next():
+    wrong = Refuted(Trace({"count": 5}), "liar", shortest=False)
+    quick = {"liar": lambda *_: wrong, ic3.ENGINE: ic3.search}
+    engines = Engines(unbounded=Unbounded(lambda _: quick, parallel=lambda _: {}))
+    verdict = decide(Checker(EVEN, minute, engines), Always("never five", COUNT.term != 5), 2)
+    assert isinstance(verdict, Proved)

@@ -9,6 +9,7 @@ from typing import Any
 
 from quorate.analysis.availability import estimated
 from quorate.analysis.changes.hunks import with_new_names
+from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.cross_check import Contradicted, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
@@ -90,7 +91,9 @@ class Revision:
 
     def _check(self, selection: Selection) -> Checked:
         results = self._cross_checked(solve(selection, self.limits, self.progress))
-        return Checked(selection.noted(self.loaded, results), placed(self.loaded, results))
+        return Checked(
+            with_accepted_notes(selection, self.loaded, results), placed(self.loaded, results)
+        )
 
     def _cross_checked(self, results: Sequence[Result]) -> list[Result]:
         return cross_checked(

@@ -60,10 +60,13 @@ class Acceptor:
 
     def error_in(self, claim: Property, verdict: Verdict) -> EvidenceError | None:
         """What is wrong with a proof or a counterexample. Other verdicts have no evidence."""
-        if isinstance(verdict, Proved):
-            return _raised(self._proofs.check_proof, claim, verdict)
-        if isinstance(verdict, Refuted):
-            return _raised(self._traces.replay_refutation, verdict.trace, claim)
+        try:
+            if isinstance(verdict, Proved):
+                self._proofs.check_proof(claim, verdict)
+            elif isinstance(verdict, Refuted):
+                self._traces.replay_refutation(verdict.trace, claim)
+        except EvidenceError as error:
+            return error
         return None
 
     def error_in_lemmas(self, invariant: tuple[Lemma, ...]) -> EvidenceError | None:

@@ -1,5 +1,6 @@
 """The state that the stages of a strategy share: for one system, and for one property."""
 
+import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -60,6 +61,8 @@ class Checker:
     def share_of_time(self, share: float) -> Remaining:
         """Count down this share of the seconds that remain now."""
         kept = (1 - share) * self.remaining_seconds()
+        if not math.isfinite(kept):
+            return self.remaining_seconds
         return lambda: self.remaining_seconds() - kept
 
     @cached_property

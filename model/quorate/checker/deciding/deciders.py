@@ -22,13 +22,13 @@ from quorate.checker.deciding.earlier import EarlierEvidence
 from quorate.checker.deciding.hints import Hint
 from quorate.checker.deciding.portfolio import ChoosesEngines, Engines
 from quorate.checker.deciding.trimming import trimmed
-from quorate.checker.failures import attempted, what_and_where
+from quorate.checker.failures import what_and_where
 from quorate.checker.model import Model
 from quorate.checker.query import NeverHappens, Query, QueryKind
 from quorate.checker.results import MODEL, MORE_TIME, TIMED_OUT, Result
 from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.translations import TranslationCheck, Withdrawn
-from quorate.errors import EvidenceError, FatalInputError
+from quorate.errors import EvidenceError, FatalInputError, UnsupportedTermError
 from quorate.evidence.certificates.making import any_size_certificate, certificate
 from quorate.evidence.obligation import Discharged
 from quorate.evidence.translation.agreement import Disagreement
@@ -151,8 +151,10 @@ class SystemDecider(SymbolicDecider):
             verdict = self._from_engines(query, claim)
             batch.earlier.keep(query, checker.system, verdict)
             if hint := batch.hint(query):
-                attempted(hint.keep, checker, claim, verdict)
+                with suppress(UnsupportedTermError, ValueError):  # The model cannot be serialised.
+                    hint.keep(checker, claim, verdict)
 
+        # The strategy is not trusted to have had the proof checked.
         accept = checker.acceptor.by_invariant
         answer = accept(asked, verdict) if isinstance(verdict, Proved) else verdict
         if isinstance(answer, Unknown) and answer.engine != MODEL and batch.clock.remaining() <= 0:
@@ -230,7 +232,7 @@ class AnySizeDecider(SymbolicDecider):
         proof, engine = verdict
         if hint:
             # Even a recalled proof may have needed new cores.
-            attempted(hint.keep_for_any_size, prover, proof, engine)
+            hint.keep_for_any_size(prover, proof, engine)
         files: Mapping[str, str] = {}
         if self.batch.certify and query.kind is QueryKind.CLAIM:
             about, path = statement(query), manifest_path(query)

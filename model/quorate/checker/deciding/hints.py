@@ -9,7 +9,7 @@ import json
 import os
 import zlib
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -107,13 +107,15 @@ class Hint:
         return json.loads(gzip.decompress(self.file.read_bytes()))
 
     def _write(self, **data: object) -> None:
-        self.folder.mkdir(parents=True, exist_ok=True)
+        """Store the hint if the folder is writable. No verdict depends on that."""
         draft = self.file.with_suffix(f".{os.getpid()}.part")
-        try:
-            draft.write_bytes(gzip.compress(json.dumps(data).encode(), compresslevel=1))
-            draft.replace(self.file)
-        finally:
-            draft.unlink(missing_ok=True)
+        with suppress(OSError):
+            self.folder.mkdir(parents=True, exist_ok=True)
+            try:
+                draft.write_bytes(gzip.compress(json.dumps(data).encode(), compresslevel=1))
+                draft.replace(self.file)
+            finally:
+                draft.unlink(missing_ok=True)
 
 
 @contextmanager

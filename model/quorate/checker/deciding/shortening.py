@@ -19,6 +19,10 @@ _SHORT_LASSO = 4
 _SECONDS_TO_SIMPLIFY = 3.0
 
 
+def unchanged(_: Attempt, refuted: Refuted) -> Refuted:
+    return refuted
+
+
 def if_shallow(attempt: Attempt, refuted: Refuted) -> Refuted:
     """Shorten a trace of very few steps, and leave a longer one as its author planned it."""
     steps = len(refuted.trace)

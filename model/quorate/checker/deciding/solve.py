@@ -5,8 +5,8 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from quorate.checker.acceptances import with_accepted_faults
 from quorate.checker.deciding.accept import by_generalisation
-from quorate.checker.deciding.accepted_faults import with_accepted_faults
 from quorate.checker.deciding.completion import explained
 from quorate.checker.deciding.shared_answers import SharedAnswers
 from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries

@@ -52,12 +52,12 @@ class Stage:
     answers: Callable[[Attempt], Answers]
     is_tentative: bool = False
     """Whether an answer that the acceptor rejects is skipped. Otherwise it becomes UNKNOWN."""
-    shorten: Shorten | None = None
+    shorten: Shorten = shortening.unchanged
     """Replaces an accepted counterexample with a checked one that is easier to read."""
 
 
 def stage(
-    *, is_tentative: bool = False, shorten: Shorten | None = None
+    *, is_tentative: bool = False, shorten: Shorten = shortening.unchanged
 ) -> Callable[[Callable[[Attempt], Answers]], Stage]:
     return lambda answers: Stage(answers.__name__, answers, is_tentative, shorten)
 
@@ -239,8 +239,9 @@ def quick_proof(attempt: Attempt) -> Answers:
 
     That search does not come first, because it uses up its time whenever the property holds.
     """
+    acceptor = attempt.checker.acceptor
     for answer in _unbounded(attempt, in_parallel=False):
-        if isinstance(answer, Refuted):
+        if isinstance(answer, Refuted) and not acceptor.error_in(attempt.claim, answer):
             attempt.postponed = answer
             return
         yield answer

@@ -96,26 +96,18 @@ def decide(
 
 
 def _run(strategy: Strategy, attempt: Attempt) -> Verdict:
+    """Hand each answer of each stage to the acceptor, until one of them ends the query."""
     for stage in strategy:
-        verdict = _accepted_answer(stage, attempt)
-        if isinstance(verdict, Refuted) and stage.shorten:
-            return stage.shorten(attempt, verdict)
-        if verdict is not None:
-            return verdict
+        with closing(stage.answers(attempt)) as answers:
+            for answer in answers:
+                error = attempt.checker.acceptor.error_in(attempt.claim, answer)
+                if error is None:
+                    answers.close()  # The other engines of a race would slow down the shortening.
+                    return stage.shorten(attempt, answer) if isinstance(answer, Refuted) else answer
+                if not stage.is_tentative:
+                    return rejected(answer, error)
+                attempt.last_rejection = str(error)
     return _deepest_search(attempt)
-
-
-def _accepted_answer(stage: Stage, attempt: Attempt) -> Verdict | None:
-    """Hand each answer of the stage to the acceptor. Closing the stage stops its engines."""
-    with closing(stage.answers(attempt)) as answers:
-        for answer in answers:
-            error = attempt.checker.acceptor.error_in(attempt.claim, answer)
-            if error is None:
-                return answer
-            if not stage.is_tentative:
-                return rejected(answer, error)
-            attempt.last_rejection = str(error)
-    return None
 
 
 def _deepest_search(attempt: Attempt) -> HoldsTo:

@@ -1,16 +1,20 @@
-"""Lists the faults that an [[accept]] entry covers."""
+"""Finds what each [[accept]] entry covers: which faults, which notes, or nothing at all."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
+from typing import Any
 
+from quorate.checker.claim import Acceptance
 from quorate.checker.deciding.completion import complete_results
-from quorate.checker.fault_scope import FaultScope, SingleFault
+from quorate.checker.family import Loaded
+from quorate.checker.fault_scope import FaultScope, SingleFault, quoted
+from quorate.checker.notes import Note, NoteKind
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.selection import Selection
-from quorate.checker.single_faults import fault_actions, fault_in, restricted
+from quorate.checker.single_faults import divided, fault_actions, fault_in, restricted
 
 MOST_LISTED = 8
 """How many accepted properties get a list of their faults, and how long each list can be. Every
@@ -54,3 +58,40 @@ def with_accepted_faults(
         answers = run(source.queries(), limits, certify=False, source=source) if excluded else ()
         latest = complete_results([*answers], selection.doubts)
     return [listed.get(result.title, result) for result in results] if listed else results
+
+
+def with_accepted_notes(
+    selection: Selection, loaded: Loaded[Any], results: Sequence[Result]
+) -> Loaded[Any]:
+    """`loaded` with its notes accepted, and a warning for each acceptance that matches no note
+    or refutation. There is none if one of its claims was not selected."""
+    acceptances = selection.family.acceptances(selection.config)
+    decided = {result.claim.title for result in results}
+    skipped = [c for c in selection.applicable() if c.title not in decided] if acceptances else []
+    # An undecided fault may still cause a failure.
+    unknown = (r.claim for r in results if r.claim.fault and r.is_undecided)
+    accepted = (r.claim for r in results if r.accepted)
+    matched = [*divided(skipped, acceptances), *unknown, *accepted]
+    notes = loaded.notes_as_accepted()
+    used = {a.note for a in acceptances for n in notes if n.accepted and loaded.accepts(a, n)}
+    notes += [
+        _unused(acceptance, loaded.notes)
+        for acceptance in acceptances
+        if acceptance.note not in used and not any(map(acceptance.matches, matched))
+    ]
+    return replace(loaded, notes=tuple(notes))
+
+
+def _unused(acceptance: Acceptance, notes: Sequence[Note]) -> Note:
+    if not acceptance.note:
+        group = f" for {acceptance.group!r}" if acceptance.group else ""
+        fault = f" with the fault {quoted([acceptance.fault])}" if acceptance.fault else ""
+        text = (
+            f"the [[accept]] entry for {acceptance.claim!r}{group}{fault} matches no finding; "
+            "correct it or"
+        )
+    elif any(note.id == acceptance.note for note in notes):
+        text = f"the note {acceptance.note!r} cannot be accepted, so this entry does nothing;"
+    else:
+        text = f"the [[accept]] entry for {acceptance.note!r} matches no note; correct it or"
+    return Note(NoteKind.WARNING, acceptance.place, f"{text} remove it", id="unused-acceptance")
