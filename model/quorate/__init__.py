@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from quorate.spec.history import History
     from quorate.spec.language import (
         ANY,
+        Clock,
         Const,
         Length,
         OrderedSort,
@@ -67,6 +68,7 @@ from quorate import _compat
 
 __all__ = [
     "ANY",
+    "Clock",
     "Const",
     "Crashes",
     "History",

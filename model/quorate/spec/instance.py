@@ -16,6 +16,7 @@ from quorate.spec import processes
 from quorate.spec.indexes import Index, indexes_of
 from quorate.spec.language import (
     ANY,
+    CLOCK,
     CONSTANT,
     LATE,
     Each,
@@ -48,6 +49,7 @@ from quorate.spec.types import (
     IntType,
     ListType,
     Members,
+    MisplacedClock,
     OtherType,
     SortType,
     TupleType,
@@ -215,8 +217,26 @@ class SpecInstance:
     def _annotations(self) -> Mapping[str, Any]:
         hints = _hints(self.spec)
         return {
-            name: hint for name, hint in hints.items() if typing.get_origin(hint) is not ClassVar
+            name: _without_clock(hint) if _has_mark(hint, CLOCK) and name == self.clock else hint
+            for name, hint in hints.items()
+            if typing.get_origin(hint) is not ClassVar
         }
+
+    @cached_property
+    def clock(self) -> str | None:
+        """The name of the attribute that is declared as `q.Clock`, if there is one."""
+        clock = None
+        for name, hint in _hints(self.spec).items():
+            if not _has_mark(hint, CLOCK):
+                continue
+            if _is_constant(hint):
+                reason = "a clock cannot be a constant; write q.Const[int] for a duration"
+                raise InputError(reason, place_of_member(self.spec, name))
+            if clock:
+                reason = f"{clock} is already this spec's clock; declare {name} as int"
+                raise InputError(reason, place_of_member(self.spec, name))
+            clock = name
+        return clock
 
     def _start(self, name: str) -> Any:
         late = self._late.get(name, getattr(self.spec, name, MISSING))
@@ -237,6 +257,9 @@ class SpecInstance:
     def _type(self, annotation: Any, owner: Any, name: str) -> Type:
         try:
             return type_of(annotation, self._constant_values)
+        except MisplacedClock as error:
+            locate = place_of_member if owner is self.spec else place_of
+            raise InputError(str(error), locate(owner, name)) from None
         except UnsupportedType as error:
             raise InputError(str(error), place_of(owner, name)) from None
 
@@ -565,8 +588,18 @@ def _late_sources(cls: type) -> Mapping[str, str]:
 
 
 def _is_constant(annotation: Any) -> bool:
+    return _has_mark(annotation, CONSTANT)
+
+
+def _has_mark(annotation: Any, mark: str) -> bool:
     annotation = unaliased(annotation)
-    return typing.get_origin(annotation) is Annotated and CONSTANT in annotation.__metadata__
+    return typing.get_origin(annotation) is Annotated and mark in annotation.__metadata__
+
+
+def _without_clock(annotation: Any) -> Any:
+    base, *marks = typing.get_args(unaliased(annotation))
+    others = [mark for mark in marks if mark != CLOCK]
+    return Annotated[base, *others] if others else base
 
 
 def _hints(owner: Any) -> Mapping[str, Any]:

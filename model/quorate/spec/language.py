@@ -138,6 +138,10 @@ CONSTANT = "constant"
 Const: TypeAlias = Annotated[_T, CONSTANT]
 """Marks an attribute as a constant, which no action changes and which `--const` can set."""
 
+CLOCK = "clock"
+Clock: TypeAlias = Annotated[int, CLOCK]
+"""Marks an int attribute as the current time, so that counterexamples are drawn as timelines."""
+
 
 @dataclass(frozen=True)
 class Range:

@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Annotated, Any, Literal, TypeAlias, TypeVar, assert_never
 
-from quorate.spec.language import Length, Range, Sort
+from quorate.spec.language import CLOCK, Length, Range, Sort
 
 Members: TypeAlias = Mapping[type, tuple[Any, ...]]
 
@@ -124,6 +124,10 @@ class UnsupportedType(Exception):
     """The message says what is wrong with an annotation, and what to write instead."""
 
 
+class MisplacedClock(UnsupportedType):
+    """`q.Clock` is part of another type, or the type of a parameter."""
+
+
 def type_of(annotation: Any, constants: Mapping[str, Any], outer: tuple[type, ...] = ()) -> Type:
     """The type that an annotation declares. `constants` are the values that a `Range` may name."""
 
@@ -145,6 +149,11 @@ def type_of(annotation: Any, constants: Mapping[str, Any], outer: tuple[type, ..
                 base = _with_length(base, extra, constants)
             elif isinstance(extra, OtherType):  # A library says why its attribute is not compiled.
                 base = extra
+            elif extra == CLOCK:
+                raise MisplacedClock(
+                    "q.Clock can only be the whole type of an attribute, as in now: q.Clock = 0; "
+                    "write int here"
+                )
         return base
     if annotation is bool:
         return BoolType()
