@@ -24,6 +24,7 @@ from quorate.spec.diagrams.captions import captions, details, why_blocked
 from quorate.spec.diagrams.events import Event, changes_in, events
 from quorate.spec.diagrams.history import Anomaly, anomaly_in
 from quorate.spec.diagrams.processes import without_processes
+from quorate.spec.diagrams.waiting import repeated_call, row_number, timed_rows
 from quorate.spec.history import History
 from quorate.spec.instance import Method, SpecInstance, summary
 from quorate.spec.interpreter import SpecError, SpecRun
@@ -130,6 +131,14 @@ class SpecExplanation:
         return [[change.text for change in changes_in(self.instance, *pair)] for pair in pairs]
 
     @cached_property
+    def _rows(self) -> list[range]:
+        """The step numbers, grouped so that only the passing of a `q.Clock`'s time is folded."""
+        last = len(self.run.steps)
+        if clock := self.instance.clock:
+            return timed_rows(self.run, clock, {*self.tags(), last})
+        return [range(number, number + 1) for number in range(1, last + 1)]
+
+    @cached_property
     def _read(self) -> dict[tuple[Any, ...], Any]:
         """What the violated property reads in the last state."""
         about_other_states = (Role.EACH_STEP, Role.EVENTUALLY_ALWAYS)
@@ -223,12 +232,18 @@ class SpecExplanation:
     def text(self) -> str:
         """The run as text, with each change on a line of its own."""
         lines = [self.heading.title, *map(": ".join, self.heading.lines()), "", "Start"]
-        width = len(str(len(self.run.steps)))
+        states = states_of(self.run)
+        width = max((len(row_number(row)) for row in self._rows), default=1)
         indent = " " * (width + 4)
         lines += [indent + line for line in self._start()]
-        for number, (step, changed) in enumerate(zip(self.run.steps, self._changes, strict=True)):
-            lines += ["Loop"] if number == self.run.loop_start else []
-            lines.append(f"{number + 1:>{width}}. {call(step.action, step.arguments)}")
+        for row in self._rows:
+            before, after = row[0] - 1, row[-1]
+            lines += ["Loop"] if before == self.run.loop_start else []
+            called = repeated_call(self.run.steps[before:after])
+            lines.append(f"{row_number(row):>{width}}. {called}")
+            changed = self._changes[before]
+            if row[1:]:
+                changed = [change.text for change in changes(states[before], states[after])]
             lines += [indent + line for line in changed or [_NOTHING]]
         lines += self.outline().notes if self.run.loop_start is not None else ()
         return "\n".join([*lines, f"End: {' '.join(self.conclusion())}"])
@@ -304,6 +319,7 @@ class SpecExplanation:
 
     def picture(self) -> str:
         from quorate.spec.diagrams.highlights import departures, rows  # noqa: PLC0415
+        from quorate.spec.diagrams.timeline import timeline  # noqa: PLC0415
         from quorate.spec.diagrams.trace import Story, picture  # noqa: PLC0415
 
         instance, run, violation = self.instance, self.run, self.violation
@@ -313,7 +329,7 @@ class SpecExplanation:
         # A variant's docstring explains only the violation that the variant declares.
         if violation and violation.name in (name.replace("_", "-") for name in spec.__violates__):
             why = details(spec)
-        folded = rows(run, self._events, tags, self._read)
+        folded = self._rows if instance.clock else rows(run, self._events, tags, self._read)
         said = captions(instance, run)
         if mutant and (departed := departures(instance, run)):
             said.setdefault(min(departed), escaped(mutant))
@@ -327,6 +343,8 @@ class SpecExplanation:
             why = "Every action is blocked, and the spec does not declare this state a valid end."
             blocked = tuple(why_blocked(instance, states_of(run)[-1]))
             outline = replace(outline, heading=replace(self.heading, claim=""), notes=blocked)
+        if not anomaly:
+            story = replace(story, timeline=timeline(instance, story, violation))
         return picture(title, why, outline, story, fails=self.fails)
 
 

@@ -62,7 +62,7 @@ def events(instance: SpecInstance, run: SpecRun) -> list[Event]:
     changed = [changes_in(instance, *pair) for pair in zip(states, run.steps, strict=False)]
     changed = _with_slots(run, changed)
     nodes = _node_sorts(instance)
-    declared = _declared_lanes(instance)
+    declared = declared_lanes(instance)
     actors = [
         _known_lane(instance, s) or ("" if s.action in declared else _actor(s, c, nodes))
         for s, c in zip(run.steps, changed, strict=True)
@@ -275,7 +275,8 @@ def is_mail(change: Change) -> bool:
     return any(map(is_record, change.added + change.removed))
 
 
-def _declared_lanes(instance: SpecInstance) -> dict[str, str]:
+def declared_lanes(instance: SpecInstance) -> dict[str, str]:
+    """Return the lane of each action whose docstring starts like "By the server."."""
     matches = ((action.name, LANE.match(summary(action.function))) for action in instance.actions)
     return {name: match[1] for name, match in matches if match}
 
@@ -286,7 +287,7 @@ def _other_lanes(
     """The lane of each action that no member takes. Actions that change the same attribute share
     one. A docstring such as "By the server." names it. Otherwise it is named after its attributes,
     or after its action if that only moves messages."""
-    lanes = _declared_lanes(instance)
+    lanes = declared_lanes(instance)
     groups: list[tuple[set[str], set[str]]] = []
     for step, changed in steps:
         actions, names = {step.action}, {c.path[0] for c in changed if not is_mail(c)}

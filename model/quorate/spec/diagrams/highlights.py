@@ -8,6 +8,7 @@ from itertools import groupby
 from quorate.errors import InputError
 from quorate.spec.diagrams.cells import Path
 from quorate.spec.diagrams.events import Event
+from quorate.spec.diagrams.waiting import likely_waits
 from quorate.spec.instance import MISSING, SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState
 from quorate.spec.language import Role, Spec
@@ -63,9 +64,13 @@ def rows(
 ) -> list[range]:
     """The numbers of the steps in each row of a picture. In a long run, routine steps share a row.
     Not routine are the `marked` ones, the last ones, those at which a loop begins, the last change
-    of each value that is `read`, and the senders of what all these receive."""
+    of each value that is `read`, and the senders of what all these receive. If time passes in
+    much of the run, only those steps are routine."""
     last = len(run.steps)
     kept = {1, *marked, *range(1 if last <= LONG else last - _KEPT_AT_END + 1, last + 1)}
+    waits = likely_waits(run)
+    if last - len(waits) <= 2 * min(len(waits), LONG):
+        kept.update(set(range(1, last + 1)) - waits)
     if run.loop_start is not None:
         kept.add(run.loop_start + 1)
     for path in read:

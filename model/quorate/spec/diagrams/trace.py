@@ -90,6 +90,8 @@ class Story:
     before: str = field(default="", kw_only=True)
     intervals: Block | None = field(default=None, kw_only=True)
     """The drawing of a history that is not linearizable."""
+    timeline: Block | None = field(default=None, kw_only=True)
+    """The drawing of a run with a clock, which replaces the table or the sequence chart."""
     captions: Mapping[int, str] = field(default_factory=dict, kw_only=True)
     mutant: str = field(default="", kw_only=True)
     """What the spec breaks on purpose."""
@@ -122,27 +124,31 @@ class Story:
         return _text(f"tag {number}", [self.tag(number)], width, bold=True, color=color)
 
 
-def picture(title: str, why: str, outline: Outline, story: Story, *, fails: bool) -> str:
+def _body(outline: Outline, story: Story) -> tuple[Block, str, str, SpecState]:
+    """Return the drawing, its legend, and the label and the values of the state listed below."""
     states, events = [*map(visible, states_of(story.run))], story.events
-    fixed: SpecState
+    fixed: SpecState = states[0]
+    start = "Start"
     if story.before:
         names = changing(states) or [*states[0]]
         body, start = _table(story, states, names), "In both states"
         fixed = {name: value for name, value in states[0].items() if name not in names}
         key = "Amber: changed by the step. Square boxes: a list. Round boxes: a set."
+    elif story.timeline:
+        body, key = story.timeline, ""
     elif any(map(_uses_network, events)):
-        body, fixed, start = _chart(story), states[0], "Start"
+        body = _chart(story)
         key = "Arrows show messages, coloured by type. A message without an arrow is in flight"
         key += ", or belongs to a folded step." if len(story.rows) < len(events) else "."
     elif len(outline.actors) > 1 and any(event.received for event in events):
-        body, fixed, start = _chart(story), states[0], "Start"
+        body = _chart(story)
         key = "An arrow leads from the step that adds a message to a step that uses it. "
         key += "Each type of message has a colour."
     elif events and not story.before and any(name.endswith(PC) for name in story.run.initial):
-        body, fixed, start = _chart(story), states[0], "Start"
+        body = _chart(story)
         key = "Each process has a lane, and time runs downwards."
     elif (events and story.intervals) or any(map(_is_outage, events)):
-        body, fixed, start = _chart(story), states[0], "Start"
+        body = _chart(story)
         key = "Time runs downwards in each lane."
     else:
         names = changing(states)
@@ -156,6 +162,11 @@ def picture(title: str, why: str, outline: Outline, story: Story, *, fails: bool
         key = f"Each bar at the top spans an operation from its call to its return. {key}"
     if not story.before:
         fixed = {name: value for name, value in fixed.items() if name in story.run.initial}
+    return body, key, start, fixed
+
+
+def picture(title: str, why: str, outline: Outline, story: Story, *, fails: bool) -> str:
+    body, key, start, fixed = _body(outline, story)
     width, heading = max(body.width, LEAST_WIDTH), outline.heading
     title, mutant = _cut(title, LONGEST_TITLE), _cut(story.mutant.removesuffix("."))
     color, fill = (WRONG, WRONG_FILL) if fails else (TEXT, FAINT)
@@ -484,6 +495,7 @@ def _chart(story: Story) -> Block:
 
     for numbers in story.rows:
         number, top = numbers[0], y + GAP
+        tops[number] = top
         if number not in cards:
             # Arrows pass between the lanes, so the words stay within the first.
             label = _text(f"fold {number}", [story.label(numbers)], widths[0] - 2 * PAD)
@@ -500,7 +512,6 @@ def _chart(story: Story) -> Block:
         for row, middle in zip(rows, middles, strict=True):
             ports[number, row.sends, row.receives] = top + middle
         y = top + card.height
-        tops[number] = top
         reached[lane] = y
     shapes += [lifeline(lane, y + GAP) for lane in range(len(lanes))]
     for source, target, message, gutter, track in arrows:
