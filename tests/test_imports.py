@@ -129,6 +129,7 @@ def test_only_trusted_modules_construct_a_proof(name, modules):
 
 INTERPRETER = (
     "spec.choices spec.debugger spec.diagrams.processes spec.indexes spec.instance "
+    "spec.free_constants naming "
     "spec.interpreter spec.language spec.liveness spec.order spec.processes spec.reading "
     "spec.siblings spec.sources spec.types spec.values errors text"
 )

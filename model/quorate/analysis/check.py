@@ -61,6 +61,7 @@ def check(
     diagram: AnyPath | None = None,
     run_specs: bool = False,
     fixes: bool = True,
+    solve_for: Sequence[str] = (),
 ) -> CheckReport:
     """Check the properties of the clusters or specs in each file or folder, and of spec classes.
 
@@ -70,7 +71,8 @@ def check(
     report notes any spec guards that no property depends on. `diagram` is an .svg, .png or .dot
     file for the first failure, or for the property that `claims` selects. With `run_specs`, the
     specs that a folder's quorate.toml lists are run and checked too. `fixes=False` skips the search
-    for fixes, which changes no verdict.
+    for fixes, which changes no verdict. `solve_for` names integer constants of a spec, for which a
+    safe condition is found and proved; see `Checked.safe_if`.
 
     Raises `InputError` for invalid input. If only some clusters in a folder are invalid, the report
     lists them as `unreadable` instead.
@@ -94,7 +96,15 @@ def check(
             raise InputError("a spec has no settings file; remove the supplement")
         inputs = replace(inputs, loaded=[*inputs.loaded, *classes])
         return check_inputs(
-            inputs, claims, output, limits, progress, diagram=file, mutants=mutants, fixes=fixes
+            inputs,
+            claims,
+            output,
+            limits,
+            progress,
+            diagram=file,
+            mutants=mutants,
+            fixes=fixes,
+            solve_for=solve_for,
         )
 
 
@@ -110,6 +120,7 @@ def check_inputs(
     plain: bool = False,
     mutants: bool = False,
     fixes: bool = True,
+    solve_for: Sequence[str] = (),
     before_fix: Callable[[CheckReport], object] = ignore,
     after_cluster: Callable[[CheckReport], object] = ignore,
 ) -> CheckReport:
@@ -132,6 +143,12 @@ def check_inputs(
         writer.ready()
         names = (claims,) if isinstance(claims, str) else tuple(claims)
         every = inputs.loaded if names else [*map(_without_guesses, inputs.loaded)]
+        if solve_for:
+            from quorate.analysis.specs.solve_for import with_conditions  # noqa: PLC0415
+
+            arguments = solve_for, names, (limits or Limits()).seconds, progress
+            every = [solved for loaded in every for solved in with_conditions(loaded, *arguments)]
+            names = ()  # The claims are selected already, and include those about vacuity.
         selections = [
             Selection.of(loaded, () if loaded.family is STATUS_ONLY else names, plain=plain)
             for loaded in every

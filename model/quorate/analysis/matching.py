@@ -9,8 +9,10 @@ With `--against`, its lemmas are checked again under the current rules.
 
 import json
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
+from itertools import product
 from pathlib import Path
 from typing import Any, assert_never
 
@@ -29,7 +31,13 @@ from quorate.checker.selection import Selection
 from quorate.checker.single_faults import divided
 from quorate.checker.specs.claims import PropertyOf, spec_claim
 from quorate.checker.specs.explicit_batch import method_of
-from quorate.checker.specs.files import NO_ERRORS_NEEDED, Settings, SpecScenario
+from quorate.checker.specs.files import (
+    NO_ERRORS_NEEDED,
+    Settings,
+    SpecScenario,
+    spec_claims,
+    specs_of,
+)
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.translations import spec_of
@@ -170,7 +178,11 @@ class Claims:
 
     @classmethod
     def of(
-        cls, files: Sequence[Path], supplement: Path | None = None, settings: Settings | None = None
+        cls,
+        files: Sequence[Path],
+        supplement: Path | None = None,
+        settings: Settings | None = None,
+        solved: Sequence[Settings] = (),
     ) -> "Claims":
         """Loads the claims in the files. `supplement` belongs to an export. Raises `InputError` for
         a file without claims."""
@@ -194,6 +206,12 @@ class Claims:
                         provable.append(claim)
                     elif provable is usual:
                         not_asked[claim] = reason
+        for spec, condition in product(specs_of(usual), solved):
+            with suppress(InputError):  # The certificate then matches no claim.
+                own = replace(condition, constants=settings.constants if settings else {})
+                for claim in (claim for claim in spec_claims(spec, own) if claim not in limits):
+                    by_name.append(claim)
+                    limits[claim] = [*qualifiers(claim)]
         return cls(tuple(usual), tuple(by_name), not_asked, limits)
 
     def match(

@@ -1,7 +1,8 @@
 """Checks saved certificates: rebuilds their obligations, and asks every installed solver, on all
 cores."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from os import PathLike
@@ -28,7 +29,7 @@ from quorate.evidence.certificates.confirmation import (
 )
 from quorate.evidence.certificates.contents import audit
 from quorate.evidence.certificates.differences import RuleComparison
-from quorate.evidence.certificates.manifest import SEARCH, Manifest
+from quorate.evidence.certificates.manifest import SEARCH, Manifest, manifest_of
 from quorate.evidence.certificates.rebuild import Folder
 from quorate.evidence.certificates.solvers import recheck as ask_solver
 from quorate.evidence.certificates.solvers import solvers
@@ -68,6 +69,8 @@ class Against:
     supplement: Path | None = None
     complete: bool = False
     settings: Settings | None = None
+    solved: tuple[Settings, ...] = ()
+    """The conditions of the certificates that `--solve-for` has written."""
 
 
 @dataclass(frozen=True)
@@ -136,6 +139,7 @@ def _confirmations(directory: Path, against: Against, limits: Limits) -> list[Co
     contents = audit(directory)
     if not (contents.listed or contents.wrong or contents.of_first_format):
         raise InputError("this folder contains no quorate certificates", str(directory))
+    against = replace(against, solved=tuple(dict.fromkeys(_conditions_in(contents.manifests))))
     _claims(against)
     checked = _checked(contents.manifests, against, limits)
     changed = {wrong.path for wrong in contents.wrong}
@@ -161,6 +165,15 @@ def _confirmations(directory: Path, against: Against, limits: Limits) -> list[Co
     if against.complete:
         results += _uncertified(directory, checked, against)
     return results
+
+
+def _conditions_in(manifests: Iterable[Path]) -> Iterator[Settings]:
+    for path in manifests:
+        # A damaged certificate is reported when it is checked.
+        with suppress(OSError, UnicodeError, EvidenceError, InputError):
+            if '"free"' in (text := path.read_text(encoding="utf-8")):
+                settings = Settings.from_stored(manifest_of(text).statement.scenario)
+                yield from [settings] if settings.free else []
 
 
 def _solvers(certificate: Rebuilt) -> Sequence[str]:
@@ -332,7 +345,7 @@ def _of_first_format(path: Path, against: Against) -> Rebuilt:
 @lru_cache(maxsize=1)
 def _claims(against: Against) -> Claims:
     """The claims of the files, read once in each process."""
-    return Claims.of(against.files, against.supplement, against.settings)
+    return Claims.of(against.files, against.supplement, against.settings, against.solved)
 
 
 @dataclass(frozen=True)

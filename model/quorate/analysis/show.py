@@ -70,7 +70,11 @@ def show(
     `diagram`, which is an .svg, .png or .dot file."""
     with diagram_file(diagram, [None if line_in(trace) else trace, claims]) as file:
         line = line_of(trace)
-        own = tuple(load_claims(claims, _settings(line))) if claims is not None else ()
+        own = (
+            tuple(load_claims(claims, Settings.from_stored(from_line(line))))
+            if claims is not None
+            else ()
+        )
         replayed = Replayed(line, Families(own))
     refutes = not (replayed.why_outdated or replayed.is_cover)
     explanation = replayed.explained() if refutes else StepsAlone(replayed)
@@ -86,17 +90,6 @@ def line_of(trace: str) -> str:
         reason = "this file has no trace line; to check a log, use quorate replay SPEC LOG"
         raise InputError(reason, Place.of(Path(trace)))
     return line or text
-
-
-def _settings(line: str) -> Settings:
-    """The sizes and constants of the spec that the line is about; none for other lines."""
-    data = from_line(line)
-    stored = [data.get(key) if isinstance(data, dict) else None for key in ("sizes", "constants")]
-    is_of_spec = isinstance(data, dict) and "spec" in data
-    sizes, constants = (
-        [*map(str, s)] if is_of_spec and isinstance(s, list) else [] for s in stored
-    )
-    return Settings.parse(sizes, constants)
 
 
 def _read(name: str) -> str:

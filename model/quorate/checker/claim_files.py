@@ -21,10 +21,10 @@ from quorate.checker.model import Mutant
 from quorate.checker.query import Query, queries_about
 from quorate.checker.specs.files import (
     Settings,
-    SpecScenario,
     place_of_claim,
     spec_claims,
     specs_in,
+    specs_of,
 )
 from quorate.errors import Ended, InputError, Place, QuorateError, input_arguments
 from quorate.naming import digest
@@ -161,11 +161,8 @@ def claims_with_files(path: Path, settings: Settings | None = None) -> dict[Clai
     claims = _together(path, settings or Settings())
     if not claims:
         raise InputError(_NO_CLAIMS, str(path))
-    if settings and path.suffix.lower() != VMT:
-        specs = {
-            c.scenario.instance.spec: None for c in claims if isinstance(c.scenario, SpecScenario)
-        }
-        settings.check_names([*specs], Place.of(path))
+    if settings and not settings.free and path.suffix.lower() != VMT:
+        settings.check_names(specs_of(claims), Place.of(path))
     return claims
 
 

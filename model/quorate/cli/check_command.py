@@ -134,6 +134,12 @@ def _conclude(
 @run_specs_option
 @supplement_option
 @with_settings
+@click.option(
+    "--solve-for",
+    multiple=True,
+    metavar="NAME,...",
+    help="Find and prove a condition under which these integer constants of a spec are safe.",
+)
 @click.option("--mutants", is_flag=True, help="List the guards of a spec that no property needs.")
 @click.option("--lemmas", is_flag=True, help="Print the lemmas that were inferred for a spec.")
 @click.option("--no-fixes", is_flag=True, help="Report failures without searching for a fix.")
@@ -160,6 +166,7 @@ def check(
     annotate_failures: bool,
     supplement: Path | None,
     settings: Settings,
+    solve_for: Sequence[str],
     mutants: bool,
     lemmas: bool,
     no_fixes: bool,
@@ -233,6 +240,7 @@ def check(
                 plain=plain,
                 mutants=mutants,
                 fixes=not no_fixes,
+                solve_for=solve_for,
                 before_fix=show_failures,
                 after_cluster=show_cluster,
             )

@@ -24,6 +24,7 @@ from quorate.checker.results import (
     place_json,
 )
 from quorate.checker.shared_causes import SharedCauses
+from quorate.checker.specs.solved_results import solution_json
 from quorate.checker.status_only import description_of
 from quorate.errors import NOT_USABLE, InputError, Place, worst_exit_code
 from quorate.report.builder import ReportBuilder, check_exit_code
@@ -101,6 +102,11 @@ class Checked:
     def notes(self) -> list[Note]:
         return worst_first(self.loaded.notes)
 
+    @property
+    def safe_if(self) -> str | None:
+        """The condition that `solve_for` has found and proved, as a Python expression."""
+        return solution_json(self.results).get("safe_if")
+
     @cached_property
     def report(self) -> Report:
         """The findings, proofs and conditions, which every output format renders."""
@@ -125,6 +131,7 @@ class Checked:
             **self.loaded.family.json_keys(self.loaded.config),
             **({"placement": [*map(_placed, placement)]} if placement else {}),
             **(listing if self.loaded.listed_as else {}),
+            **solution_json(self.results),
             "report": self.report.to_json(),
             **({"takeovers": [takeover.to_json() for takeover in takeovers]} if takeovers else {}),
             **({"ride_out": tolerance.to_json()} if tolerance and tolerance.triggers else {}),
@@ -200,6 +207,9 @@ def checked_schemas() -> dict[str, Any]:
             keys,
             report={"$ref": "#/$defs/report"},
             not_drawn=TEXTS,
+            spec=TEXT,
+            safe_if=MAYBE_TEXT,
+            needed={"type": "array", "items": {"type": "object"}},
             listed_as=TEXT,
             baseline={"type": "boolean"},
             placement=array("placed"),

@@ -13,6 +13,7 @@ from typing import Annotated, Any, ClassVar, NamedTuple
 
 from quorate.errors import InputError, Place
 from quorate.spec import processes
+from quorate.spec.free_constants import FreeConstants, init_method
 from quorate.spec.indexes import Index, indexes_of
 from quorate.spec.language import (
     ANY,
@@ -212,6 +213,7 @@ class SpecInstance:
     them."""
     fails_at_capacity: bool = False
     """Whether a full network is an error, so that a proof of no-errors shows it never blocks."""
+    free: FreeConstants | None = None
 
     @cached_property
     def _annotations(self) -> Mapping[str, Any]:
@@ -239,6 +241,8 @@ class SpecInstance:
         return clock
 
     def _start(self, name: str) -> Any:
+        if self.free and name in self.free.names:
+            return MISSING
         late = self._late.get(name, getattr(self.spec, name, MISSING))
         return self.constants.get(name, late)
 
@@ -301,6 +305,9 @@ class SpecInstance:
             if mark.stutters:
                 hidden = Method(f"{name} stutters", Role.EACH_STEP, None, (), mark.stutters)
                 methods.append(replace(hidden, stuttering_of=name))
+        if self.free:
+            condition = init_method(self.free, replace(self, free=None).sorts)
+            methods.insert(0, Method("the condition", Role.INIT, None, (), condition))
         return tuple(methods)
 
     @cached_property

@@ -15,6 +15,7 @@ from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import qualifiers, why_unproved
 from quorate.checker.query import Answer, NeverHappens, ProofFound, Query
 from quorate.checker.results import IMPORTER, MODEL, Result
+from quorate.checker.specs.solved_results import without_bad_conditions
 from quorate.checker.specs.translations import without_mistranslated
 from quorate.system import HoldsTo, Refuted, Trace, Unknown
 
@@ -27,7 +28,7 @@ def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) ->
     if the claim that decides it was proved for the same subject. A claim with a doubt is never
     proved, and the `doubts` of notes make proofs conditional or UNKNOWN.
     """
-    results = without_mistranslated(results)
+    results = without_bad_conditions(without_mistranslated(results))
     proofs = {r.claim: r.answer for r in results if r.is_claim and isinstance(r.answer, ProofFound)}
     never = {r.claim: r.answer for r in results if isinstance(r.answer, NeverHappens)}
     covered = [_doubted(_without_cover(_from_general(r, proofs), never), doubts) for r in results]

@@ -3,12 +3,15 @@
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import partial
-from itertools import islice
+from functools import cached_property, partial
+from itertools import chain, islice
 from typing import Any, TypeAlias
+from weakref import WeakKeyDictionary
 
 from quorate.checker.deciding.portfolio import Engines
 from quorate.engines import induction
+from quorate.engines.arithmetic.lemmas import LemmaSearch
+from quorate.engines.arithmetic.templates import Ingredients
 from quorate.engines.contract import Houdini, Remaining
 from quorate.engines.inference.atoms import constants, formulas, subterms
 from quorate.engines.inference.search import ENGINE, Inference
@@ -26,6 +29,7 @@ from quorate.system.first_order.terms import (
     Op,
     Sizes,
     StepInvariant,
+    Term,
 )
 from quorate.workers.race import announce
 
@@ -38,6 +42,7 @@ _LARGEST = 9
 
 _REMEMBERED = 2
 _INFERENCES: dict[tuple[Any, ...], Inference] = {}
+_SEARCHES = WeakKeyDictionary[Inference, dict[object, LemmaSearch]]()
 
 
 @dataclass(frozen=True)
@@ -76,7 +81,10 @@ class LemmaFinder:
         kept = {sort: size for sort, size in fixed.items() if sort not in reduced}
         # A claim about many members may well be false of one or two.
         smallest = 3 if reduced else 1
-        for lemmas in self._inference.proposals(claim, kept, remaining_seconds, smallest, turns):
+        for lemmas in chain(
+            self.about_numbers(claim, kept, remaining_seconds),
+            self._inference.proposals(claim, kept, remaining_seconds, smallest, turns),
+        ):
             proposal = []
             for number, formula in enumerate(lemmas, 1):
                 name, source = offered.get(formula, f"lemma {number} for {claim.name}"), ""
@@ -85,6 +93,28 @@ class LemmaFinder:
                         name, source = lemma_source(self.spec, formula)
                 proposal.append(InferredInvariant(name, formula, source))
             yield proposal
+
+    @cached_property
+    def numbers(self) -> Ingredients:
+        return Ingredients(self.system, self.properties.values())
+
+    def about_numbers(
+        self, claim: Safety, fixed: Sizes, remaining_seconds: Remaining
+    ) -> Iterator[tuple[Term, ...]]:
+        """Yield lemmas about timers and quorum sizes, if the system has any."""
+        if self.numbers.are_needed:
+            searches = _SEARCHES.setdefault(self._inference, {})
+            stated = (claim.formula,) if isinstance(claim, Invariant) else claim.formulas.items()
+            search = searches.get(tuple(stated))
+            if search and search.latest is not None and search.fixed.items() <= fixed.items():
+                yield search.latest
+            # The samples of one size also serve a proof for any size.
+            if search is None or not fixed.items() <= search.fixed.items():
+                search = LemmaSearch(self.system, self.numbers, claim, fixed)
+            search.fixed, search.latest = fixed, None
+            searches[tuple(stated)] = search
+            kept = remaining_seconds() / 4
+            yield from search.proposals(lambda: remaining_seconds() - kept)
 
     def reducible(self, sizes: Sizes) -> set[str]:
         """The sorts that are studied with fewer members. That is not possible if the system names
@@ -146,7 +176,7 @@ class OneSize:
 
     def engines(self, default: Engines) -> Engines:
         """The default engines, with lemma inference added where it helps. In a small instance, IC3
-        comes first. In a large one it is often slow, or fails."""
+        comes first. In a large one, or with timers, it is often slow or fails."""
         if self.finder.system.lemmas:
             default = replace(
                 default,
@@ -160,7 +190,7 @@ class OneSize:
         has_lemmas = spec is not None and spec.instance.with_role(Role.LEMMA)
         if largest > (_SMALL if has_lemmas and not free else _LARGEST):
             return default
-        if free:
+        if free or self.finder.numbers.are_needed:
             return replace(default, provers=(*default.provers, self._prove))
         unbounded = default.unbounded and replace(default.unbounded, guessers=(self._guess,))
         return replace(default, unbounded=unbounded)

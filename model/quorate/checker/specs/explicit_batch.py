@@ -45,6 +45,8 @@ REFUTING_TURNS = ((2.0, 2.0), (4.0, math.inf))
 """For a broken variant, whose counterexample is often too deep for the search to find quickly."""
 LIVENESS_TURNS = ((0.7, 15.0), (4.0, math.inf))
 """The symbolic engines seldom decide a liveness property sooner than the search."""
+TIMER_TURNS = ((0.7, 1.0), (19.0, math.inf))
+"""A clock seldom lets the search end, and lemmas about time take some seconds to infer."""
 CONSTRAINED_TURNS = ((0.7, math.inf),)
 _FEW_MEMBERS = 3
 """With more members in a sort, a proof for any size is often the quickest."""
@@ -166,6 +168,8 @@ class ExplicitBatch:
                 planned = CONSTRAINED_TURNS
         elif query.expectation is Expectation.REFUTED and _is_decisive(query):
             planned = REFUTING_TURNS
+        elif query.expectation is Expectation.HOLDS and _has_timers(query.model()):
+            planned = TIMER_TURNS
         has_processes = any(action.is_process for action in self.python.model.instance.actions)
         takes_turns = has_processes or not self.certify
         turns = [turn for turn in planned if 3 * turn[0] < self.seconds and takes_turns]
@@ -307,6 +311,12 @@ class ExplicitBatch:
         about = replace(about, assumptions=tuple(dict.fromkeys((*about.assumptions, *tried))))
         files = search_certificate(about, verdict.states, manifest_path(query))
         return Result(query, proof, 0.0, files)
+
+
+def _has_timers(model: Model) -> bool:
+    if not isinstance(model, SpecModel) or model.system.is_finite:
+        return False
+    return model.lemma_finder.numbers.are_needed
 
 
 def finished(result: Result, started: float) -> Result:

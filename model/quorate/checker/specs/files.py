@@ -23,9 +23,10 @@ from quorate.naming import digest
 from quorate.spec.compiler import NotCompiled, Requirement
 from quorate.spec.compiler.slicing import Slice
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
+from quorate.spec.free_constants import FreeConstants
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError
-from quorate.spec.language import ANY, Disabled, Each, Role, Size, Sort, Spec
+from quorate.spec.language import ANY, LIVENESS, Disabled, Each, Role, Size, Sort, Spec
 from quorate.spec.lengths import LengthBound, length_bounds
 from quorate.spec.network import default_capacity
 from quorate.spec.order import watch
@@ -56,6 +57,7 @@ class Settings:
 
     sizes: Mapping[str, Sizes] = field(default_factory=dict, hash=False)
     constants: Mapping[str, Any] = field(default_factory=dict, hash=False)
+    free: FreeConstants | None = None
 
     def __bool__(self) -> bool:
         return bool(self.sizes or self.constants)
@@ -72,6 +74,18 @@ class Settings:
             {name: [*map(size, text.split(","))] for name, text in listed},
             {name: _literal(text) for name, text in _pairs(constants, "--const", "limit=3")},
         )
+
+    @classmethod
+    def from_stored(cls, data: Any) -> "Settings":
+        """Read the result of `SpecScenario.stored`. Any other scenario has no settings."""
+        if not (isinstance(data, dict) and "spec" in data):
+            return cls()
+        stored = (data.get(key) for key in ("sizes", "constants"))
+        sizes, constants = ([*map(str, own)] if isinstance(own, list) else [] for own in stored)
+        free = (
+            FreeConstants.from_stored(str(data["spec"]), data["free"]) if "free" in data else None
+        )
+        return replace(cls.parse(sizes, constants), free=free)
 
     def check_names(self, specs: Sequence[type[Spec]], place: Place) -> None:
         """Raises `InputError` for a name that none of the specs has."""
@@ -107,7 +121,9 @@ class Settings:
                 reason = f"two sorts are called {name}, so they would get one size; rename one"
                 raise InputError(reason, place_of(sort))
             listed[name] = sizes
-        return [SpecInstance(spec, run, constants) for run in paired_sizes(listed, {})]
+        return [
+            SpecInstance(spec, run, constants, free=self.free) for run in paired_sizes(listed, {})
+        ]
 
     def _sizes(self, sort: type[Sort]) -> Sequence[int | Size]:
         given = self.sizes.get(sort.__name__, sort.sizes)
@@ -183,6 +199,11 @@ def specs_in(scope: Mapping[str, Any]) -> list[type[Spec]]:
     return [*filter(is_checked, dict.fromkeys(defined))]
 
 
+def specs_of(claims: Iterable[Claim]) -> list[type[Spec]]:
+    scenarios = (claim.scenario for claim in claims)
+    return [*{own.instance.spec: None for own in scenarios if isinstance(own, SpecScenario)}]
+
+
 def sizes_in_words(sizes: Mapping[str, Any]) -> str:
     """Describes the sizes, as in "3 Node with 2 Value" or "any number of Client and Token"."""
     free = [name for name, size in sizes.items() if size is ANY]
@@ -241,10 +262,12 @@ class SpecScenario:
     @cached_property
     def subject(self) -> SpecSubject:
         instance = self.instance
-        given = (f"{name} = {_spelt(value)}" for name, value in instance.constants.items())
+        given = [f"{name} = {_spelt(value)}" for name, value in instance.constants.items()]
+        given += [f"any {enumerated(instance.free.names)}"] if instance.free else []
         name = ", ".join(filter(None, (instance.spec.__name__, sizes_in_words(self.sizes), *given)))
         members = tuple(tuple(s) if isinstance(s, Sequence) else s for s in self.sizes.values())
-        return SpecSubject(name, (instance.spec, members, frozen(dict(instance.constants))))
+        constants = frozen(dict(instance.constants))
+        return SpecSubject(name, (instance.spec, members, constants, instance.free))
 
     @property
     def label(self) -> str:
@@ -276,6 +299,7 @@ class SpecScenario:
         if self.sizes:
             yield f"there are {sizes_in_words(self.sizes)}"
         yield from (f"{name} is {value}" for name, value in self.constants.items())
+        yield from self.instance.free.clauses if self.instance.free else ()
         yield from (f"executions stay within {constraint}" for constraint in self.constraints)
         if self.not_compiled:
             yield from self._python.tried
@@ -287,6 +311,7 @@ class SpecScenario:
             "spec": self.instance.spec.__name__,
             "sizes": [f"{n}={'any' if s is ANY else s}" for n, s in self.sizes.items()],
             "constants": [f"{n}={_spelt(value)}" for n, value in self.instance.constants.items()],
+            **({"free": self.instance.free.stored()} if self.instance.free else {}),
         }
 
     @cached_property
@@ -383,9 +408,11 @@ def spec_claims(spec: type[Spec], settings: Settings, *, is_refined: bool = Fals
     a variant that is broken on purpose has only its first. Raises `InputError`."""
     from quorate.spec.slips import refuse_slips  # noqa: PLC0415
 
+    if settings.free and settings.free.spec != spec.__name__:
+        return []
     first, *others = settings.instances(spec)
     claims = claims_of(first)
-    refuse_slips(first)
+    refuse_slips(replace(first, free=None))
     # A spec that another one refines is itself a property.
     if spec.__violates__ or (is_refined and not claims):
         return claims
@@ -402,6 +429,12 @@ def spec_claims(spec: type[Spec], settings: Settings, *, is_refined: bool = Fals
         general = replace(last, sizes={**last.sizes, **dict.fromkeys(large, ANY)})
         later += (replace(claim, expectation=Expectation.OPEN) for claim in claims_of(general))
     claims += (replace(claim, unless_refuted=earlier.get(claim.name)) for claim in later)
+    if free := settings.free:
+        # A lemma may have been written for the usual values, so it is only a hint here.
+        skipped = {claim_name(m.name) for m in first.with_role(Role.LEMMA, *LIVENESS)}
+        skipped |= {NO_DEADLOCK, *free.unselected}
+        kept = (claim for claim in claims if claim.name not in skipped)
+        claims = [replace(claim, unconfirmed=free.clauses) for claim in kept]
     return [replace(claim, follows_from=_more_general(claim, claims[::-1])) for claim in claims]
 
 

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from quorate.engines.inference.atoms import axioms
 from quorate.errors import InputError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.compiler.system import RAISES
@@ -93,6 +94,7 @@ class StepFinder:
         if name == NO_ERRORS and spec.errors:
             system, target = spec.errors.system, spec.errors.invariant
         known = [each.formula for each in (*invariants, target) if isinstance(each, fo.Invariant)]
+        known += axioms(spec.system)
         solver = Solver(system.sorts, self.fixed)
         for action in system.actions:
             if isinstance(target, fo.StepInvariant):

@@ -124,13 +124,15 @@ class SpecModel:
         return Translation(spec, system, grounding=self.grounding, is_for_errors=self.errors)
 
     def engines(self, default: Engines) -> Engines:
+        return OneSize(self.lemma_finder, self.grounding).engines(default)
+
+    @cached_property
+    def lemma_finder(self) -> LemmaFinder:
         spec = self.compiled
-        safety = {name: p for name, p in spec.properties.items() if isinstance(p, Safety)}
         if self.errors and spec.errors is not None:
-            finder = LemmaFinder(spec.errors.system, {NO_ERRORS: spec.errors.invariant}, spec)
-        else:
-            finder = LemmaFinder(spec.system, safety, spec)
-        return OneSize(finder, self.grounding).engines(default)
+            return LemmaFinder(spec.errors.system, {NO_ERRORS: spec.errors.invariant}, spec)
+        safety = {name: p for name, p in spec.properties.items() if isinstance(p, Safety)}
+        return LemmaFinder(spec.system, safety, spec)
 
     @cached_property
     def start(self) -> State:

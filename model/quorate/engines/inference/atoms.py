@@ -118,6 +118,13 @@ def formulas(system: FirstOrderSystem) -> list[Term]:
     return [term for action in system.actions for term in (action.guard, *action.updates.values())]
 
 
+def formulas_of(properties: Iterable[fo.Invariant | fo.StepInvariant]) -> list[Term]:
+    terms: list[Term] = []
+    for claim in properties:
+        terms += [claim.formula] if isinstance(claim, fo.Invariant) else claim.formulas.values()
+    return terms
+
+
 def conjuncts(formula: Term) -> list[Term]:
     if formula.op is Op.AND:
         return [conjunct for part in formula.arguments for conjunct in conjuncts(part)]

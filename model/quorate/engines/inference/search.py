@@ -19,6 +19,7 @@ from quorate.engines.inference.atoms import (
     Vocabulary,
     axioms,
     formulas,
+    formulas_of,
     subterms,
     violation,
 )
@@ -79,10 +80,7 @@ class Inference:
     def __init__(
         self, system: FirstOrderSystem, properties: Iterable[Invariant | StepInvariant]
     ) -> None:
-        terms: list[Term] = []
-        for claim in properties:
-            terms += [claim.formula] if isinstance(claim, Invariant) else claim.formulas.values()
-        self.system, self._vocabulary = system, Vocabulary(system, terms)
+        self.system, self._vocabulary = system, Vocabulary(system, formulas_of(properties))
         self.axioms = [*map(violation, axioms(system))]
         self.lemmas = [*self.axioms, *(violation(lemma.formula) for lemma in system.lemmas)]
         self._sizes: dict[tuple[int, ...], _Size] = {}

@@ -15,6 +15,7 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.observation import observed
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
 from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
+from quorate.checker.specs.solved_results import free_in, is_solved, solution_remarks
 from quorate.errors import Place, input_arguments
 from quorate.report.findings import Finding, Report
 from quorate.report.text.table import flowing
@@ -197,7 +198,8 @@ def _verdict(result: Result) -> str:
 
 def _without_covered(results: Sequence[Result]) -> Sequence[Result]:
     """A proof for any size covers the sizes that agree with it in the other sorts."""
-    share_bounds = all(map(_bounds, results)) and len({r.condition for r in results}) == 1
+    are_bounded = all(map(_bounds, results)) or (free_in(results) and is_solved(results))
+    share_bounds = are_bounded and len({r.condition for r in results}) == 1
     general = [
         r for r in results if scenario_of(r).is_for_any_size and (r.is_proved or share_bounds)
     ]
@@ -391,6 +393,7 @@ def _unseen(result: Result) -> str:
 
 def _scope(results: Sequence[Result]) -> Iterator[str]:
     """Say what the verdicts about one spec cover and assume."""
+    yield from solution_remarks(results)
     yield from _coverage(results)
     if (reset := observed(results).reset) is not None:
         yield f"A crash resets {enumerated(reset) if reset else 'nothing'}."

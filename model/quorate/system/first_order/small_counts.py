@@ -13,14 +13,14 @@ from quorate.system.first_order.terms import Op, Term
 _LARGEST = 2
 
 
-def without_counting(term: Term) -> Term | None:
+def without_counting(term: Term, *, over_sorts: bool = False) -> Term | None:
     """Return an equivalent formula if the term compares such a count with a small number."""
     if term.op not in (Op.LESS, Op.EQUAL):
         return None
     for total, number in (term.arguments, term.arguments[::-1]):
         if (
             number.op is Op.LITERAL
-            and (counted := _counted(total))
+            and (counted := _counted(total, over_sorts=over_sorts))
             and 0 <= number.data <= _LARGEST
         ):
             reaches, exceeds = (_at_least(number.data + more, *counted) for more in (0, 1))
@@ -30,16 +30,16 @@ def without_counting(term: Term) -> Term | None:
     return None
 
 
-def _counted(term: Term) -> tuple[list[Term], Term] | None:
-    """Return the variables and the condition of a finite count that ranges over the integers."""
+def _counted(term: Term, *, over_sorts: bool) -> tuple[list[Term], Term] | None:
+    """Return the variables and the condition of a finite count, usually over the integers."""
     variables = []
     while term.op is Op.SUM and has_finite_support(term):
         variable, term = term.arguments
         variables.append(variable)
     is_count = term.op is Op.IF and term.arguments[1:] == (fo.number(1), fo.number(0))
-    is_unbounded = any(fo.is_infinite(variable.domain) for variable in variables)
+    is_wanted = over_sorts or any(fo.is_infinite(variable.domain) for variable in variables)
     are_distinct = len({*variables}) == len(variables)
-    return (variables, term.arguments[0]) if is_count and is_unbounded and are_distinct else None
+    return (variables, term.arguments[0]) if is_count and is_wanted and are_distinct else None
 
 
 def _at_least(count: int, variables: list[Term], condition: Term) -> Term:

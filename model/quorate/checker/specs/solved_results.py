@@ -1,0 +1,88 @@
+"""What the results about a spec say about the condition that `--solve-for` has found."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
+from typing import Any
+
+from quorate.checker.results import MODEL, MORE_TIME, Result
+from quorate.checker.specs.claims import PropertyOf
+from quorate.checker.specs.files import SpecScenario, sizes_in_words
+from quorate.spec.free_constants import FreeConstants
+from quorate.system import Unknown
+from quorate.text import enumerated, number_of
+
+
+def free_in(results: Sequence[Result]) -> FreeConstants | None:
+    scenario = results[0].claim.scenario if results else None
+    return scenario.instance.free if isinstance(scenario, SpecScenario) else None
+
+
+def without_bad_conditions(results: Sequence[Result]) -> Sequence[Result]:
+    """Make the verdicts UNKNOWN if the condition is too weak, or if it stops the protocol.
+
+    Neither is a failure of the spec, since another condition may do better.
+    """
+    free = free_in(results)
+    if free is None or free.is_never_safe:
+        return results
+    if any(r.as_expected is False and not r.claim.is_sometimes for r in results):
+        best = f", and the best candidate, {free.condition}, is too weak" if free.condition else ""
+        reason = f"no safe condition was found{best}; {MORE_TIME}"
+    elif lost := [*dict.fromkeys(_lost(results, free))]:
+        reason = (
+            f"the condition {free.condition or free.expression} may be safe only because it stops "
+            f"the protocol, since {enumerated(lost)} was not seen to happen under it"
+        )
+    else:
+        return results
+    unknown = Unknown(reason, MODEL)
+    return [
+        replace(r, answer=unknown, certificate={}, induction=None) if r.is_promised else r
+        for r in results
+    ]
+
+
+def _lost(results: Sequence[Result], free: FreeConstants) -> Iterator[str]:
+    """Yield each `sometimes` that is unreachable, and each action of a race that is not seen."""
+    for result in (r for r in results if r.claim.is_sometimes and r.trace is None):
+        asked = result.claim.make_property
+        assert isinstance(asked, PropertyOf)
+        if result.is_promised or asked.method in free.racing_actions:
+            yield asked.method
+
+
+def is_solved(results: Sequence[Result]) -> bool:
+    return all(result.as_expected for result in results if result.is_promised)
+
+
+def solution_remarks(results: Sequence[Result]) -> Iterator[str]:
+    free = free_in(results)
+    if free is None:
+        return
+    if free.is_never_safe and any(result.as_expected is False for result in results):
+        provided = f", if {enumerated(free.clauses)}" if free.clauses else ""
+        yield f"No values of {enumerated(free.names)} are safe{provided}."
+    elif is_solved(results):
+        for need in free.needs:
+            subject = "This" if need.inequality == free.condition else need.inequality
+            values = [f"{name}={value}" for name, value in need.constants.items()]
+            sizes = f" for {sizes_in_words(need.sizes)}" if need.sizes else ""
+            yield (
+                f"{subject} is needed: with {enumerated(values)}, {need.violated} is violated "
+                f"after {number_of(need.steps, 'step')}{sizes}."
+            )
+    elif free.condition and any(r.is_promised and r.answer.engine != MODEL for r in results):
+        yield f"The best candidate, {free.condition}, was not proved for every property and size."
+    yield from free.remarks
+
+
+def solution_json(results: Sequence[Result]) -> dict[str, Any]:
+    free = free_in(results)
+    if free is None:
+        return {}
+    is_proved = is_solved(results)
+    return {
+        "spec": free.spec,
+        "safe_if": free.expression if is_proved else None,
+        "needed": [*map(asdict, free.needs)] if is_proved else [],
+    }

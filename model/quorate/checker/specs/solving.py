@@ -1,0 +1,239 @@
+"""Searches for the condition under which a spec's constants are safe, for `--solve-for`.
+
+Nothing here is trusted. The condition becomes part of the spec's `init`, and the properties are
+then checked like any others.
+"""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import count, islice, product
+
+from quorate.checker.deciding.any_size import AnySizeProver
+from quorate.checker.deciding.inferred import LemmaFinder, Safety
+from quorate.checker.specs.claims import claim_name
+from quorate.checker.specs.files import Settings, SpecScenario
+from quorate.checker.specs.model import SpecModel, compiled
+from quorate.engines.arithmetic.conditions import condition_text, simplified
+from quorate.engines.arithmetic.races import Race, RaceSearch, outside
+from quorate.engines.arithmetic.regions import Region
+from quorate.engines.arithmetic.steps import GaveUp
+from quorate.engines.contract import Remaining
+from quorate.engines.inference.atoms import formulas, subterms
+from quorate.errors import EvidenceError, InputError
+from quorate.evidence.replay import first_state, prefixes, replay_refutation
+from quorate.spec.debugger import NO_ERRORS
+from quorate.spec.free_constants import FreeConstants, Need
+from quorate.spec.instance import SpecInstance, place_of
+from quorate.spec.language import ANY, Spec
+from quorate.system import Unknown
+from quorate.system.cpu_time import countdown
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import Scope, value_at
+from quorate.system.first_order.grounding import TooLarge
+from quorate.system.first_order.linear import Linear
+
+_FAR_BELOW_ZERO = -(10**9)
+_MOST_STEPS = 100_000
+"""The longest counterexample that is replayed."""
+_ONLY_LISTED = "No condition could be proved for all sizes at once."
+_HEAD_START, _USUAL_DEPTH = 3, 8
+_SHORTEST_TURN = 1.0
+
+
+def solved(
+    spec: type[Spec],
+    settings: Settings,
+    free: FreeConstants,
+    methods: Sequence[str],
+    seconds: float,
+) -> Settings:
+    """Return the settings with the best condition for these `methods` that was found in time."""
+    try:
+        free = replace(free, minimums=_minimums(spec, replace(settings, free=free)))
+        return _Solver(spec, settings, free, methods).solve(seconds)
+    except TooLarge as error:
+        raise InputError(str(error), place_of(spec)) from None
+
+
+def _minimums(spec: type[Spec], settings: Settings) -> tuple[tuple[str, int], ...]:
+    """Assume that a constant is positive, unless the spec bounds it or gives it a smaller value."""
+    search, minimums = _search_of(settings.instance(spec), ()), []
+    for constant in search.constants:
+        if search.start_with(fo.less(constant, fo.number(_FAR_BELOW_ZERO)), lambda: 60) is not None:
+            usual = getattr(spec, constant.data.name, 1)
+            minimums.append((constant.data.name, min(1, usual)))
+    return tuple(minimums)
+
+
+def _search_of(instance: SpecInstance, methods: Sequence[str]) -> RaceSearch:
+    assert instance.free is not None
+    spec = compiled(instance, ())
+    properties = {
+        n: p for n, p in spec.properties.items() if n in methods and isinstance(p, Safety)
+    }
+    system = spec.errors.system if spec.errors else spec.system
+    properties |= {NO_ERRORS: spec.errors.invariant} if spec.errors else {}
+    symbols = {symbol.name: symbol for symbol in system.variables}
+    constants = [symbols[name]() for name in instance.free.names]
+    return RaceSearch(system, properties, SpecScenario(instance).sizes, constants)
+
+
+class _Solver:
+    def __init__(
+        self, spec: type[Spec], settings: Settings, free: FreeConstants, methods: Sequence[str]
+    ) -> None:
+        self._spec, self._settings, self._free, self._methods = spec, settings, free, methods
+        instances = replace(settings, free=free).instances(spec)
+        general = instances[-1]
+        self._listed = [instance for instance in instances if ANY not in instance.sizes.values()]
+        counted = _counted_sorts(general) if len(instances) > 1 else []
+        self._lengths = {sort.name: fo.sum_(sort, lambda _: fo.number(1)) for sort in counted}
+        """The sizes that the condition may mention."""
+        searched = {str(instance.sizes): instance for instance in self._listed}
+        for sort in (sort for sort, size in general.sizes.items() if size is ANY):
+            for size in (2, 3, 4) if sort in self._lengths else (3,):
+                sizes = {**instances[0].sizes, sort: size}
+                searched.setdefault(str(sizes), replace(general, sizes=sizes))
+        self._searches = {_search_of(own, methods): own for own in searched.values()}
+        self._names = {term: term.data.name for term in next(iter(self._searches)).constants}
+        self._names |= {length: f"len({sort})" for sort, length in self._lengths.items()}
+
+    def solve(self, seconds: float) -> Settings:
+        with suppress(GaveUp):
+            self._search(countdown(seconds / 2))
+        regions = self._simplified(countdown(seconds / 8))
+        if () not in regions and not self._is_general(regions, countdown(seconds / 4)):
+            self._keep_listed_sizes()
+            regions = self._simplified(countdown(seconds / 8))
+        return replace(self._settings, free=self._explained(regions, countdown(seconds / 8)))
+
+    def _search(self, remaining: Remaining) -> None:
+        """Search ever deeper, in turns with the attempt to prove that the other values are safe."""
+        for depth in count():
+            before = remaining()
+            for search, instance in self._searches.items():
+                # Another size seldom matters unless members are counted, and is slower to search.
+                if self._lengths or instance in self._listed or depth >= _HEAD_START:
+                    search.deepen(self._regions(), remaining)
+            # The next depth takes about three times as long. An unfinished proof resumes later.
+            turn = min(3 * (before - remaining()), remaining())
+            if turn > _SHORTEST_TURN or depth >= _USUAL_DEPTH:
+                regions = self._simplified(remaining)
+                if () in regions or self._has_lemmas(regions, countdown(max(turn, _SHORTEST_TURN))):
+                    return
+
+    def _regions(self) -> list[Region]:
+        regions = list[Region]()
+        for search in self._searches:
+            sizes = (Linear({n: 1}) - search.sizes[sort] for sort, n in self._lengths.items())
+            is_this_size = [side for size in sizes for side in (size, -size)]
+            regions += ((*is_this_size, *region) for region in search.unsafe)
+        return regions
+
+    def _simplified(self, remaining: Remaining) -> list[Region]:
+        def example(condition: fo.Term) -> Scope | None:
+            starts = (search.start_with(condition, remaining) for search in self._searches)
+            return next((start for start in starts if start is not None), None)
+
+        try:
+            return simplified(self._regions(), [*self._names], example, remaining)
+        except GaveUp:
+            return []  # Without a condition, the check ends as UNKNOWN.
+
+    def _scenario(self, regions: Sequence[Region]) -> SpecScenario:
+        free = replace(self._free, condition=condition_text(regions, self._names))
+        return SpecScenario(replace(self._settings, free=free).instances(self._spec)[-1])
+
+    def _has_lemmas(self, regions: Sequence[Region], remaining: Remaining) -> bool:
+        """Whether some lemmas show that the small instances are safe at every depth."""
+        scenario = self._scenario(regions)
+        goals = [(scenario.first_order_model(), name) for name in self._methods]
+        if compiled(scenario.instance, ()).errors:
+            goals.append((scenario.ungrounded_model, NO_ERRORS))
+        for model, name in goals:
+            finder = LemmaFinder(model.first_order, model.properties)
+            lemmas = finder.about_numbers(model.properties[name], model.fixed, remaining)
+            if next(lemmas, None) is None:
+                return False
+        return True
+
+    def _is_general(self, regions: Sequence[Region], remaining: Remaining) -> bool:
+        scenario = self._scenario(regions)
+        if not scenario.is_for_any_size:
+            return True
+        prover = AnySizeProver(scenario.first_order_model(), remaining)
+        proofs = (prover.prove(prover.model.properties[name]) for name in self._methods)
+        return not any(isinstance(proof, Unknown) for proof in proofs)
+
+    def _keep_listed_sizes(self) -> None:
+        listed = self._listed
+        self._searches = {s: own for s, own in self._searches.items() if own in listed}
+        sizes = {
+            sort: [SpecScenario(own).sizes[sort] for own in listed] for sort in listed[0].sizes
+        }
+        self._settings = replace(self._settings, sizes=sizes)
+        self._free = replace(self._free, remarks=[*self._free.remarks, _ONLY_LISTED])
+        if len(listed) == 1:
+            self._names = {t: n for t, n in self._names.items() if t not in self._lengths.values()}
+            self._lengths = {}
+
+    def _explained(self, regions: Sequence[Region], remaining: Remaining) -> FreeConstants:
+        """Return the condition, with a counterexample just outside each of its inequalities."""
+        races = [(search, race) for search in self._searches for race in search.unsafe.values()]
+        if () in regions:
+            is_shown = all(self._replayed(search, race, "") for search, race in races)
+            return replace(self._free, is_never_safe=is_shown)
+        needs, remarks = list[Need](), [*self._free.remarks]
+        for region in regions:
+            others = outside(other for other in regions if other != region)
+            only_here = fo.and_(others, *(side.formula for side in region))
+            text = condition_text([region], self._names)
+            edges = [(-side).formula for side in region]
+            places = [fo.and_(only_here, edge) for edge in (fo.and_(*edges), *edges, fo.TRUE)]
+            if need := self._need(text, [*dict.fromkeys(places)], remaining):
+                needs.append(need)
+            else:
+                remarks.append(f"{text} may be stricter than necessary.")
+        actions = {action.name for _, race in races for action, _ in race.calls}
+        return replace(
+            self._free,
+            condition=condition_text(regions, self._names),
+            needs=needs,
+            remarks=remarks,
+            racing_actions=frozenset({*actions, *(race.last_action for _, race in races)}),
+        )
+
+    def _need(self, text: str, places: Sequence[fo.Term], remaining: Remaining) -> Need | None:
+        with suppress(GaveUp):
+            for place, search in product(places, self._searches):
+                race = search.simplest_race(place, remaining)
+                if race and (need := self._replayed(search, race, text)):
+                    return need
+        return None
+
+    def _replayed(self, search: RaceSearch, race: Race, inequality: str) -> Need | None:
+        """Replay every step of the race, in the compiled spec and in CPython."""
+        model = SpecModel(self._searches[search], errors=race.violated == NO_ERRORS)
+        system, grounding = model.system, model.grounding
+        claim = model.property_of(race.violated)
+        start = {s: table for s, table in race.start.items() if s in grounding.source.variables}
+        steps = [
+            (name, grounding.encode(inputs)) for name, inputs in islice(race.steps, _MOST_STEPS)
+        ]
+        try:
+            trace = next(prefixes(system, first_state(system, grounding.encode(start)), steps))
+            replay_refutation(system, trace, claim)
+            model.confirm(trace, claim)
+        except EvidenceError:
+            return None
+        values = {c.data.name: value_at(race.start, c.data, ()) for c in search.constants}
+        return Need(inequality, values, search.sizes, claim_name(race.violated), len(trace))
+
+
+def _counted_sorts(instance: SpecInstance) -> list[fo.Members]:
+    """Return the sorts whose members the actions or `init` count."""
+    system = compiled(instance, ()).system
+    sums = (term for term in subterms([system.initial, *formulas(system)]) if term.op is fo.Op.SUM)
+    counted = {total.arguments[0].domain for total in sums}
+    return [sort for sort in system.sorts if sort in counted]

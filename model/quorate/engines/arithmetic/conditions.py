@@ -1,0 +1,125 @@
+"""Turns the unsafe regions of a search into the condition that a person would write."""
+
+from collections.abc import Callable, Mapping, Sequence
+from operator import mul
+from typing import Any, TypeAlias
+
+import z3
+
+from quorate.engines.arithmetic.races import outside
+from quorate.engines.arithmetic.regions import Region
+from quorate.engines.contract import Remaining
+from quorate.system.cpu_time import solved
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import Scope
+from quorate.system.first_order.linear import Linear
+from quorate.system.first_order.terms import Op, Term
+
+Example: TypeAlias = Callable[[Term], Scope | None]
+"""Returns an initial state that satisfies a formula, if there is one."""
+
+_LARGEST_FACTOR, _MOST_EXAMPLES = 4, 30
+_EFFORT = 200_000
+
+
+def simplified(
+    regions: Sequence[Region], unknowns: Sequence[Term], example: Example, remaining: Remaining
+) -> list[Region]:
+    """Return few regions with few sides that cover the same initial states."""
+    safe = outside(regions)
+    needed = _without_redundant([_widened(region, safe, example) for region in regions], example)
+    plain = [region for region in needed if len(region) <= 1]
+    if plain == needed and not any(unknown.op is Op.SUM for unknown in unknowns):
+        return needed
+    # A trace has definite counts, so the regions of `r + w <= n` form a staircase.
+    for count in (1, 2):
+        for given in ([], plain) if plain else ([],):
+            if count + len(given) <= len(needed):
+                sides = _fitted(count, unknowns, safe, outside(given), example, remaining)
+                if sides:
+                    return _without_redundant([*given, *((side,) for side in sides)], example)
+    return needed
+
+
+def _widened(region: Region, safe: Term, example: Example) -> Region:
+    for side in sorted(region, key=lambda side: len(side.factors)):
+        others = tuple(other for other in region if other != side)
+        if example(fo.and_(safe, *(other.formula for other in others))) is None:
+            region = others
+    return region
+
+
+def _without_redundant(regions: Sequence[Region], example: Example) -> list[Region]:
+    kept = [*dict.fromkeys(regions)]
+    for region in sorted(kept, key=len, reverse=True):
+        others = [other for other in kept if other != region]
+        if example(fo.and_(outside(others), *(side.formula for side in region))) is None:
+            kept = others
+    return kept
+
+
+def _fitted(  # noqa: PLR0917
+    count: int,
+    unknowns: Sequence[Term],
+    safe: Term,
+    given: Term,
+    example: Example,
+    remaining: Remaining,
+) -> list[Linear]:
+    """Return `count` inequalities with small factors, of which the unsafe values satisfy some.
+
+    z3 proposes the factors, and each value that they put on the wrong side corrects it.
+    """
+    optimizer = z3.Optimize()
+    factors = [z3.IntVector(f"factors {n}", len(unknowns)) for n in range(count)]
+    constants = z3.IntVector("constants", count)
+    magnitudes = [z3.Abs(factor) for row in factors for factor in row]
+    optimizer.add(*(magnitude <= _LARGEST_FACTOR for magnitude in magnitudes))
+    # The constants 0 and 1 are equally simple, because they stand for <= and <.
+    optimizer.minimize(z3.Sum(*magnitudes, *(z3.Abs(2 * constant - 1) for constant in constants)))
+    optimizer.set("rlimit", _EFFORT)
+    for _ in range(_MOST_EXAMPLES):
+        if solved(optimizer, remaining()) != z3.sat:
+            break
+        model = optimizer.model()
+        sides = [_decoded(model, unknowns, *row) for row in zip(factors, constants, strict=True)]
+        wrong = example(fo.and_(given, fo.equal(safe, fo.or_(*(side.formula for side in sides)))))
+        if wrong is None:
+            return sides
+        values = [wrong[unknown] for unknown in unknowns]
+        sums = (z3.Sum(*map(mul, row, values), constants[n]) for n, row in enumerate(factors))
+        optimizer.add(z3.And(*(sum_ > 0 for sum_ in sums)) == wrong[safe])
+    return []
+
+
+def _decoded(model: Any, unknowns: Sequence[Term], factors: Sequence[Any], constant: Any) -> Linear:
+    *numbers, offset = (model.eval(term, True).as_long() for term in (*factors, constant))
+    return Linear({x: n for x, n in zip(unknowns, numbers, strict=True) if n}, offset).reduced
+
+
+def condition_text(regions: Sequence[Region], names: Mapping[Term, str]) -> str:
+    """Return a Python expression for the values outside the regions."""
+    clauses = []
+    for region in regions:
+        clause = " or ".join(_inequality_text(side.opposite, names) for side in region)
+        clauses.append(f"({clause})" if len(region) > 1 else clause)
+    return " and ".join(clauses)
+
+
+def _inequality_text(inequality: Linear, names: Mapping[Term, str]) -> str:
+    """Write the side with more of the constants first, as in `r + w > len(Node)`."""
+
+    def text(side: Linear) -> str:
+        pairs = ((side.factors.get(term), name) for term, name in names.items())
+        parts = [name if factor == 1 else f"{factor} * {name}" for factor, name in pairs if factor]
+        return " + ".join([*parts, str(side.constant)] if side.constant or not parts else parts)
+
+    def constants(side: Linear) -> int:
+        return sum(term.op is Op.APPLY for term in side.factors)
+
+    is_strict = inequality.constant > 0
+    smaller, larger = (inequality - is_strict).sides
+    or_equal = "" if is_strict else "="
+    if constants(larger) > constants(smaller):
+        return f"{text(larger)} >{or_equal} {text(smaller)}"
+    return f"{text(smaller)} <{or_equal} {text(larger)}"
