@@ -1,3 +1,3 @@
 """The folders that `quorate verify proofs` checks in addition to this one and specs/."""
 
-CLAIM_FOLDERS = ("windows", "corosync", "pacemaker", "proxmox", "databases", "incidents")
+CLAIM_FOLDERS = ("windows", "corosync", "pacemaker", "proxmox", "databases", "incidents", "timers")

@@ -47,6 +47,8 @@ def _lines(title: str, entries: Sequence[Entry]) -> Iterator[str]:
             yield from (f"  {line}" for line in entry.meaning.splitlines())
             if entry.source:
                 yield f"  Source: {entry.source}"
+            if entry.timer_proof:
+                yield f"  Timer proof: {entry.timer_proof}"
         yield from advice
 
 

@@ -14,6 +14,7 @@ class Entry:
     effect: str = ""
     remedy: str = ""
     accept: tuple[str, ...] = ()
+    timer_proof: str = ""
 
     def advice(self) -> Iterator[str]:
         """Yield the lines about the effect and the remedy, which families may have in common."""

@@ -14,6 +14,7 @@ from quorate.checker.note_types import (
     Undecided,
 )
 from quorate.families.glossary.entries import Entry
+from quorate.families.glossary.proofs import timer_proof
 
 _SCOPES = {
     "windows": "Windows",
@@ -76,4 +77,6 @@ def _entry(scope: str, name: str, note: NoteType) -> Entry:
         effect += " An [[accept]] entry for the note changes no verdict."
     accept = (f'note = "{name}"',) if can_accept else ()
     source = f"docs/sources/{_SOURCES[scope]}.md" if scope in _SOURCES else ""
-    return Entry(scope, note.meaning, source, effect, note.remedy or remedy, accept)
+    return Entry(
+        scope, note.meaning, source, effect, note.remedy or remedy, accept, timer_proof(scope, name)
+    )

@@ -11,6 +11,7 @@ from importlib.resources import files
 
 from quorate.checker.property_types import PropertyTypes, fault_kind
 from quorate.families.glossary.entries import Entry
+from quorate.families.glossary.proofs import timer_proof
 from quorate.families.kit.accepted_faults import example_step
 from quorate.text import capital
 
@@ -78,6 +79,7 @@ def entries(name: str, full_name: str = "", group: str = "") -> list[Entry]:
             section.effect or _EFFECT,
             section.remedy_for(name),
             () if section.effect else accept,
+            timer_proof(scope, name),
         )
         for scope, section in sections().items()
         if (meaning := _meaning(section, name))

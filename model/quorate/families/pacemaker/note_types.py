@@ -114,7 +114,8 @@ NOTES = {
         "Set `stonith-watchdog-timeout` to at least twice `SBD_WATCHDOG_TIMEOUT`.",
     ),
     "short-msgwait": NoteType(
-        "`msgwait` is less than twice the watchdog timeout of the SBD disk.",
+        "`msgwait` is less than twice the SBD disk's watchdog timeout, or exceeds that timeout "
+        "by less than 4 s.",
         Conditional(_RUNS_ONCE, "a node that loses the SBD disk self-fences within msgwait"),
         "While the cluster is stopped, recreate the SBD header with a longer `msgwait`.",
     ),

@@ -15,6 +15,9 @@ from quorate.families.pacemaker.fencing.lead import lead_of
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, Fencing
 from quorate.families.pacemaker.fencing.settings import Kind
 
+_DISK_GRACE = 4
+"""The seconds for which sbd, by default, feeds the watchdog after its last disk read (B7)."""
+
 
 def _sbd_in_use(config: Config) -> Sbd | None:
     # The margins are also reported while fencing is off, since `advise` will turn it on.
@@ -76,8 +79,13 @@ def _watchdog_wait(config: Config) -> Iterator[Inequality]:
 
 def _msgwait(config: Config) -> Iterator[Inequality]:
     if (sbd := _sbd_in_use(config)) and sbd.msgwait and sbd.disk_watchdog_timeout:
+        watchdog = sbd.disk_watchdog_timeout / 1000
+        needed = _twice("the disk's watchdog timeout", sbd.disk_watchdog_timeout)
+        if watchdog < _DISK_GRACE:
+            name = "the disk's watchdog timeout plus sbd's default I/O and loop timeouts"
+            needed = Duration(name, watchdog + _DISK_GRACE, f"{watchdog:g} + {_DISK_GRACE}")
         yield Inequality(
-            _twice("the disk's watchdog timeout", sbd.disk_watchdog_timeout),
+            needed,
             Duration("msgwait", sbd.msgwait / 1000),
             sbd.place,
             may_be_equal=True,
