@@ -197,6 +197,20 @@ def repository_commands(folder: Path) -> Iterator[Benchmark]:
     yield Benchmark("compare", "repository: 20 unchanged, listed clusters", ["compare", *sides])
 
 
+def timer_commands(_: Path) -> Iterator[Benchmark]:
+    """Yield the rows for lemmas about time, and for safe values of constants."""
+    watchdog, specs = ROOT / "proofs" / "specs" / "watchdog.py", ROOT / "benchmarks" / "specs"
+    for spec in (watchdog, specs / "drift_lease.py"):
+        yield Benchmark("check", f"{spec.name}, any size", ["check", spec])
+    for spec, names in (
+        (watchdog, "ttl,watchdog,pause"),
+        (specs / "drift_lease.py", "ttl,hold"),
+        (specs / "flexible_quorums.py", "r,w"),
+    ):
+        arguments = ("check", spec, "--solve-for", names)
+        yield Benchmark(f"check --solve-for {names}", f"{spec.name}, any size", arguments)
+
+
 def timed(arguments: Sequence[str | Path], environment: Mapping[str, str]) -> Cost:
     """Runs quorate. Raises `RuntimeError` unless it decides what it is asked."""
     if sys.platform == "win32":
@@ -242,7 +256,7 @@ def table(folder: Path, only: str, runs: int) -> Iterator[str]:
     """The lines of the table, each as soon as it is measured."""
     yield machine(runs)
     yield "| command | input | wall s | CPU s |\n| --- | --- | ---: | ---: |\n"
-    parts = benchmarks, usual_commands, gate_commands, repository_commands
+    parts = benchmarks, usual_commands, gate_commands, repository_commands, timer_commands
     for benchmark in (benchmark for part in parts for benchmark in part(folder)):
         if only in benchmark.label:
             cost = measured(benchmark, folder, runs)
