@@ -9,20 +9,18 @@ import pytest
 
 from tests.cli.running import quorate
 from tests.cli.test_guides import fitted
-from tests.sweeping import more
 
 PAGE = Path(__file__).parents[2] / "docs" / "protocols" / "lemmas.md"
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("part", "file"), [(0, "lease.py"), *more([(1, "shipping.py")])])
-def test_two_failing_steps_lead_to_a_proof(tmp_path, rewrite, part, file):
+def test_two_failing_steps_lead_to_a_proof(tmp_path, rewrite):
     parts, codes = [], []
 
     def run(block):
         if block["kind"] == "python":
             parts.append(block["text"])
-            (tmp_path / file).write_text("\n".join(parts), encoding="utf-8")
+            (tmp_path / "shipping.py").write_text("\n".join(parts), encoding="utf-8")
             return block[0]
         command, *lines = block["text"].splitlines()
         finished = quorate(*shlex.split(command)[2:], cwd=tmp_path)
@@ -35,15 +33,12 @@ def test_two_failing_steps_lead_to_a_proof(tmp_path, rewrite, part, file):
             text = f"...\n{step[0]}...\n"
         return f"```console\n{command}\n{fitted(text)}```"
 
-    halves = re.split("(?=## Logs of any length)", PAGE.read_text(encoding="utf-8"))
-    printed = re.sub(r"```(?P<kind>\w+)\n(?P<text>.*?)```", run, halves[part], flags=re.DOTALL)
+    text = PAGE.read_text(encoding="utf-8")
+    printed = re.sub(r"```(?P<kind>\w+)\n(?P<text>.*?)```", run, text, flags=re.DOTALL)
     assert codes == [3, 3, 0]
+    [picture] = (tmp_path / "out").glob("is-prefix--*any-number*--induction.svg")
+    assert "possibly unreachable" in picture.read_text(encoding="utf-8")
     if rewrite:
-        halves[part] = printed
-        PAGE.write_text("".join(halves), encoding="utf-8")
-    assert printed == halves[part]
-    if file == "lease.py":
-        picture = tmp_path / "out" / "one-leader--lease-any-number-of-client--induction.svg"
-        assert "possibly unreachable" in picture.read_text(encoding="utf-8")
-        if rewrite:
-            shutil.copy(picture, PAGE.with_name("lease.svg"))
+        PAGE.write_text(printed, encoding="utf-8")
+        shutil.copy(picture, PAGE.with_name("shipping.svg"))
+    assert printed == PAGE.read_text(encoding="utf-8")

@@ -163,3 +163,20 @@ def test_an_inductive_property_has_no_failing_step():
 def test_a_step_that_python_does_not_confirm_is_not_shown(monkeypatch):
     monkeypatch.setattr(Debugger, "outcomes", lambda _self, _action, state, given: [(given, state)])
     assert failed_step(Chain, "small") is None
+
+
+class Limited(Chain):
+    limit: q.Const[int]
+
+    @q.init
+    def is_large(self):
+        q.require(self.limit >= 7)
+
+    @q.always
+    def below_limit(self):
+        return self.a < self.limit
+
+
+def test_the_step_respects_what_init_requires_of_constants():
+    step = StepFinder(compile_spec(SpecInstance(Limited)), {}, countdown(60)).find("below_limit")
+    assert step.run.initial["b"] >= step.run.initial["limit"] >= 7

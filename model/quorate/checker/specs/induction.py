@@ -94,7 +94,9 @@ class StepFinder:
         if name == NO_ERRORS and spec.errors:
             system, target = spec.errors.system, spec.errors.invariant
         known = [each.formula for each in (*invariants, target) if isinstance(each, fo.Invariant)]
-        known += axioms(spec.system)
+        layouts = (spec.layouts.get(a.name) for a in spec.instance.declared if a.is_constant)
+        constants = {symbol for layout in layouts if layout for symbol in layout.spellings()}
+        known += (axiom for axiom in axioms(spec.system) if axiom.symbols <= constants)
         solver = Solver(system.sorts, self.fixed)
         for action in system.actions:
             if isinstance(target, fo.StepInvariant):
