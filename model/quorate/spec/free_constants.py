@@ -45,7 +45,10 @@ class FreeConstants:
     needs: Sequence[Need] = field(default=(), compare=False)
     remarks: Sequence[str] = field(default=(), compare=False)
     racing_actions: frozenset[str] = field(default=frozenset(), compare=False)
-    is_never_safe: bool = field(default=False, compare=False)
+    never_safe: str = field(default="", compare=False)
+    """The sentence that no values are safe, if the counterexamples cover all of them."""
+    only_sizes: Sequence[str] = field(default=(), compare=False)
+    """Expressions for the sizes that were checked in place of any size."""
 
     @property
     def expression(self) -> str:

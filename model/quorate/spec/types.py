@@ -274,6 +274,11 @@ def _bounded(base: Type, bounds: Range, constants: Mapping[str, Any]) -> IntType
         constants.get(bound) if isinstance(bound, str) else bound
         for bound in (bounds.low, bounds.high)
     )
+    for bound in (bounds.low, bounds.high):
+        if isinstance(bound, str) and bound in constants and type(constants[bound]) is not int:
+            raise UnsupportedType(
+                f"q.Range needs an integer value for {bound}; use a plain int and q.require instead"
+            )
     if type(low) is not int or type(high) is not int or low > high:
         raise UnsupportedType(
             "q.Range takes two integers or names of integer constants; write the lower bound first"

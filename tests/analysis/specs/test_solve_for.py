@@ -4,6 +4,7 @@ import itertools
 import json
 import re
 import shlex
+import textwrap
 from pathlib import Path
 
 import pytest
@@ -48,8 +49,9 @@ class Lease(q.Spec):
 
 @pytest.fixture
 def lease(tmp_path):
-    def written(runs="self.now < self.hold", expired="self.now >= self.ttl"):
-        (tmp_path / "lease.py").write_text(LEASE.format(runs=runs, expired=expired))
+    def written(runs="self.now < self.hold", expired="self.now >= self.ttl", members=""):
+        text = LEASE.format(runs=runs, expired=expired) + textwrap.indent(members, "    ")
+        (tmp_path / "lease.py").write_text(text)
         return tmp_path / "lease.py"
 
     return written
@@ -110,6 +112,45 @@ def test_a_wrong_condition_from_the_search_is_not_reported(lease, monkeypatch):
     monkeypatch.setattr(solving, "condition_text", lambda *_: "hold <= ttl")
     monkeypatch.setattr(solving._Solver, "_has_lemmas", lambda *_: True)
     assert solve(lease()) == (3, None)
+
+
+@pytest.mark.slow
+def test_a_condition_that_rests_on_a_constraint_is_unknown(lease):
+    constraint = "@q.constraint\ndef early(self): return self.now <= 5"
+    assert solve(lease(runs="True", members=constraint)) == (3, None)
+
+
+@pytest.mark.slow
+def test_long_waits_are_replayed(lease):
+    report = q.check(lease(), constants={"hold": 500}, solve_for=["ttl"])
+    assert report.clusters[0].safe_if == "ttl > 500 and ttl >= 1"
+    assert report.to_json()[0]["needed"][0]["steps"] == 501
+    assert "do not meet the condition" in " ".join(report.clusters[0].report.scope)
+
+
+@pytest.mark.slow
+def test_repeated_heartbeats_do_not_keep_the_search_going(lease):
+    beat = (
+        "fed: int = 0\ngrace: q.Const[int] = 1\n"
+        "@q.action\ndef feed(self): q.require(self.now <= self.grace); self.fed = self.now"
+    )
+    _, condition = solve(lease("self.now < self.fed + self.hold", members=beat), "hold,grace,ttl")
+    assert condition.startswith("hold + grace < ttl and")
+
+
+@pytest.mark.parametrize(
+    "member",
+    [
+        "until: int = hold",
+        "limit: q.Const[int] = hold + 1",
+        "def _limit(self, most=hold): return most",
+        "def _limit(self): return Lease.hold",
+        "def _limit(self): return type(self).hold",
+    ],
+)
+def test_a_copy_of_the_default_is_refused(lease, member):
+    with pytest.raises(q.InputError, match="would keep its default"):
+        solve(lease(members=member))
 
 
 @pytest.mark.parametrize("name", ["now", "holds", "tll", ""])

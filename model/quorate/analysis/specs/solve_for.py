@@ -1,5 +1,7 @@
 """Replaces the specs that `check` has read with ones whose constants meet a safe condition."""
 
+import ast
+import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
@@ -8,14 +10,23 @@ from quorate.checker.claim_files import ClaimFiles
 from quorate.checker.family import Loaded
 from quorate.checker.specs.claims import claim_name
 from quorate.checker.specs.files import Settings, spec_claims, specs_of
+from quorate.checker.specs.model import sliced
 from quorate.checker.specs.solving import solved
-from quorate.errors import InputError
+from quorate.errors import InputError, Place
 from quorate.spec.debugger import SAFETY
 from quorate.spec.free_constants import FreeConstants
 from quorate.spec.instance import place_of
 from quorate.spec.language import LIVENESS, Role, Spec
+from quorate.spec.network import CAPACITY
+from quorate.spec.reading import file_text, is_users, parsed
 from quorate.spec.types import IntType
 from quorate.text import enumerated, escaped
+
+_BOUNDS_OF_SEARCH = (CAPACITY, "max_crashes")
+_UNBOUNDED = (
+    "--solve-for cannot search unbounded lists, ints in sets or messages, or mutable records; "
+    "keep each time in a dict with an entry for each node"
+)
 
 
 def with_conditions(
@@ -47,6 +58,9 @@ def with_conditions(
             remedy = f"select {enumerated([*safety], 'or')}" if safety else "add one with @q.always"
             raise InputError(f"--solve-for needs a safety property; {remedy}", place_of(spec))
         methods = [safety.pop(name) for name in dict.fromkeys(selected or safety)]
+        _refuse_copies(spec, names)
+        if (slice_ := sliced(instance)) and slice_.is_whole:
+            raise InputError(_UNBOUNDED, place_of(spec))
         progress(escaped(f"searching for safe values in {spec.__name__}"))
         try:
             free = FreeConstants(spec.__name__, names, unselected=[*safety], remarks=remarks)
@@ -62,18 +76,43 @@ def with_conditions(
         yield replace(loaded, config=replace(config, loaded=claims, settings=settings))
 
 
+def _refuse_copies(spec: type[Spec], names: Sequence[str]) -> None:
+    """Refuse a read such as `Lease.ttl`, or `ttl` in a class body, which would get the default."""
+    classes = [*filter(is_users, spec.__mro__)]
+    owners = {"cls", "type", "__class__", "super", *(cls.__name__ for cls in classes)}
+    for file in dict.fromkeys(place_of(cls).source for cls in classes):
+        for node in ast.walk(parsed(file, file_text(file))):
+            reads: list[ast.expr] = []
+            if isinstance(node, ast.Attribute) and node.attr in names:
+                is_of_class = owners.intersection(re.findall(r"\w+", ast.unparse(node.value)))
+                reads = [node] if is_of_class else []
+            elif isinstance(node, ast.ClassDef) and node.name in owners:
+                evaluated = (s.args if isinstance(s, ast.FunctionDef) else s for s in node.body)
+                used = (n for part in evaluated for n in ast.walk(part) if isinstance(n, ast.Name))
+                reads = [n for n in used if n.id in names and isinstance(n.ctx, ast.Load)]
+            if reads:
+                reason = (
+                    f"{ast.unparse(reads[0])} would keep its default here under --solve-for; read "
+                    "the constant through self, in a method or in @q.init"
+                )
+                raise InputError(reason, Place(file, reads[0].lineno))
+
+
 def _with_constants(
     specs: Sequence[type[Spec]], names: Sequence[str], settings: Settings, file: str
 ) -> list[type[Spec]]:
     def integers(spec: type[Spec]) -> list[str]:
         attributes = settings.instance(spec).attributes
-        return [a.name for a in attributes if a.is_constant and isinstance(a.type, IntType)]
+        own = (a for a in attributes if a.is_constant and a.name not in _BOUNDS_OF_SEARCH)
+        return [attribute.name for attribute in own if isinstance(attribute.type, IntType)]
 
     known = [*dict.fromkeys(name for spec in specs for name in integers(spec))]
     for name in names:
         if name not in known:
             remedy = f"use {enumerated(known, 'or')}" if known else "declare one as q.Const[int]"
-            raise InputError(f"{name!r} is not an integer constant of a spec here; {remedy}", file)
+            raise InputError(
+                f"{name!r} is not an integer constant that a spec declares; {remedy}", file
+            )
         if name in settings.constants:
             raise InputError(f"{name} is in both --const and --solve-for; remove it from one", file)
     if solvable := [spec for spec in specs if set(names).issubset(integers(spec))]:

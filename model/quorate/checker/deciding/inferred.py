@@ -20,6 +20,7 @@ from quorate.errors import UnsupportedTermError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.language import Role
 from quorate.spec.printing import lemma_source
+from quorate.spec.reading import is_built_in
 from quorate.system import Always, EachStep, Lemma, Property, Proved, System, Unknown
 from quorate.system.first_order.grounding import Grounding, TooLarge
 from quorate.system.first_order.terms import (
@@ -98,11 +99,17 @@ class LemmaFinder:
     def numbers(self) -> Ingredients:
         return Ingredients(self.system, self.properties.values())
 
+    @property
+    def needs_arithmetic(self) -> bool:
+        """Whether there may be timers or free quorum sizes, which no built-in family has."""
+        is_ours = self.spec is not None and is_built_in(self.spec.instance.spec)
+        return not is_ours and self.numbers.are_needed
+
     def about_numbers(
         self, claim: Safety, fixed: Sizes, remaining_seconds: Remaining
     ) -> Iterator[tuple[Term, ...]]:
         """Yield lemmas about timers and quorum sizes, if the system has any."""
-        if self.numbers.are_needed:
+        if self.needs_arithmetic:
             searches = _SEARCHES.setdefault(self._inference, {})
             stated = (claim.formula,) if isinstance(claim, Invariant) else claim.formulas.items()
             search = searches.get(tuple(stated))
@@ -190,7 +197,7 @@ class OneSize:
         has_lemmas = spec is not None and spec.instance.with_role(Role.LEMMA)
         if largest > (_SMALL if has_lemmas and not free else _LARGEST):
             return default
-        if free or self.finder.numbers.are_needed:
+        if free or self.finder.needs_arithmetic:
             return replace(default, provers=(*default.provers, self._prove))
         unbounded = default.unbounded and replace(default.unbounded, guessers=(self._guess,))
         return replace(default, unbounded=unbounded)

@@ -22,6 +22,7 @@ from quorate.checker.specs.claims import PropertyOf, claim_name
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.induction_report import describe
+from quorate.checker.specs.long_waits import refuted_after_waiting
 from quorate.checker.specs.model import SpecModel, for_some
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, refuted_in_few_rounds
 from quorate.checker.specs.python_checker import WALKING_SHARE, Exhausted, PythonChecker
@@ -48,6 +49,7 @@ LIVENESS_TURNS = ((0.7, 15.0), (4.0, math.inf))
 TIMER_TURNS = ((0.7, 1.0), (19.0, math.inf))
 """A clock seldom lets the search end, and lemmas about time take some seconds to infer."""
 CONSTRAINED_TURNS = ((0.7, math.inf),)
+_LONG_WAIT = 30
 _FEW_MEMBERS = 3
 """With more members in a sort, a proof for any size is often the quickest."""
 _BEFORE_ANY_SIZE = 0.5
@@ -189,8 +191,12 @@ class ExplicitBatch:
             # A proof for only some ints should not take the place of a quick proof for all.
             if _is_exact(searched) or search_seconds == math.inf:
                 yield searched
+            yield from self._after_waiting(query, 3 * symbolic_seconds)
+        if not turns and query.expectation is not Expectation.HOLDS:
+            yield from self._after_waiting(query, self.seconds)
         self.begins()
         yield (result := symbolic(self.seconds))
+        yield from self._after_waiting(query, self.seconds)
         if len(turns) < len(planned):
             yield from self._in_few_rounds(query)
         yield self.searched_up_to(query, most)
@@ -198,6 +204,18 @@ class ExplicitBatch:
             yield self._proved_for_any_size(query, general)
         yield self._walked(query)
         yield result
+
+    def _after_waiting(self, query: Query, seconds: float) -> Iterator[Result]:
+        """Search with many ticks at a time, if a duration is too long for the other searches."""
+        model = query.model()
+        if not isinstance(model, SpecModel) or model.system.is_finite:
+            return
+        durations = model.lemma_finder.numbers.durations
+        if model.instance.free or any(each.constant > _LONG_WAIT for each in durations):
+            self.begins()
+            remaining = countdown(min(seconds, self.seconds / 4))
+            if refuted := refuted_after_waiting(model, method_of(query), remaining):
+                yield Result(query, refuted, 0.0, {})
 
     def _walked(self, query: Query) -> Result:
         """Take random walks as a last resort, once for all queries."""
@@ -316,7 +334,7 @@ class ExplicitBatch:
 def _has_timers(model: Model) -> bool:
     if not isinstance(model, SpecModel) or model.system.is_finite:
         return False
-    return model.lemma_finder.numbers.are_needed
+    return model.lemma_finder.needs_arithmetic
 
 
 def finished(result: Result, started: float) -> Result:

@@ -30,7 +30,7 @@ from quorate.spec.language import ANY, LIVENESS, Disabled, Each, Role, Size, Sor
 from quorate.spec.lengths import LengthBound, length_bounds
 from quorate.spec.network import default_capacity
 from quorate.spec.order import watch
-from quorate.spec.types import EnumType, UnsupportedType, frozen
+from quorate.spec.types import EnumType, IntType, UnsupportedType, frozen
 from quorate.system import expanded
 from quorate.system.first_order.terms import TRUE, Invariant, StepInvariant
 from quorate.text import enumerated
@@ -434,8 +434,19 @@ def spec_claims(spec: type[Spec], settings: Settings, *, is_refined: bool = Fals
         skipped = {claim_name(m.name) for m in first.with_role(Role.LEMMA, *LIVENESS)}
         skipped |= {NO_DEADLOCK, *free.unselected}
         kept = (claim for claim in claims if claim.name not in skipped)
-        claims = [replace(claim, unconfirmed=free.clauses) for claim in kept]
+        claims = [
+            replace(claim, unconfirmed=(*free.clauses, *_declared(first, free))) for claim in kept
+        ]
     return [replace(claim, follows_from=_more_general(claim, claims[::-1])) for claim in claims]
+
+
+def _declared(instance: SpecInstance, free: FreeConstants) -> Iterator[str]:
+    """Yield the spec's own limits on free constants, which a verdict has to mention too."""
+    for attribute in (a for a in instance.attributes if a.name in free.names):
+        if isinstance(type_ := attribute.type, IntType) and type_.low is not None:
+            yield f"{type_.low} <= {attribute.name} <= {type_.high}"
+    if replace(instance, free=None).with_role(Role.INIT):
+        yield "init accepts the values"
 
 
 def _large_sorts(instance: SpecInstance) -> list[str]:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace
 from typing import Any
 
+from quorate.checker.query import ProofFound
 from quorate.checker.results import MODEL, MORE_TIME, Result
 from quorate.checker.specs.claims import PropertyOf
 from quorate.checker.specs.files import SpecScenario, sizes_in_words
@@ -18,19 +19,26 @@ def free_in(results: Sequence[Result]) -> FreeConstants | None:
 
 
 def without_bad_conditions(results: Sequence[Result]) -> Sequence[Result]:
-    """Make the verdicts UNKNOWN if the condition is too weak, or if it stops the protocol.
+    """Answer UNKNOWN if the condition is too weak, rests on a bound or stops the protocol.
 
-    Neither is a failure of the spec, since another condition may do better.
+    None of these is a failure of the spec, since another condition may do better.
     """
     free = free_in(results)
-    if free is None or free.is_never_safe:
+    if free is None or free.never_safe:
         return results
+    candidate = f"the condition {free.condition or free.expression}"
+    proofs = [r.answer for r in results if r.is_promised and isinstance(r.answer, ProofFound)]
     if any(r.as_expected is False and not r.claim.is_sometimes for r in results):
         best = f", and the best candidate, {free.condition}, is too weak" if free.condition else ""
         reason = f"no safe condition was found{best}; {MORE_TIME}"
+    elif bounds := {bound: None for proof in proofs for bound in proof.bounds}:
+        reason = (
+            f"{candidate} may only move the counterexamples beyond {enumerated([*bounds])}; remove "
+            "constraints and length limits, and give a network its capacity"
+        )
     elif lost := [*dict.fromkeys(_lost(results, free))]:
         reason = (
-            f"the condition {free.condition or free.expression} may be safe only because it stops "
+            f"{candidate} may be safe only because it stops "
             f"the protocol, since {enumerated(lost)} was not seen to happen under it"
         )
     else:
@@ -59,9 +67,8 @@ def solution_remarks(results: Sequence[Result]) -> Iterator[str]:
     free = free_in(results)
     if free is None:
         return
-    if free.is_never_safe and any(result.as_expected is False for result in results):
-        provided = f", if {enumerated(free.clauses)}" if free.clauses else ""
-        yield f"No values of {enumerated(free.names)} are safe{provided}."
+    if free.never_safe and any(result.as_expected is False for result in results):
+        yield free.never_safe
     elif is_solved(results):
         for need in free.needs:
             subject = "This" if need.inequality == free.condition else need.inequality
@@ -83,6 +90,6 @@ def solution_json(results: Sequence[Result]) -> dict[str, Any]:
     is_proved = is_solved(results)
     return {
         "spec": free.spec,
-        "safe_if": free.expression if is_proved else None,
+        "safe_if": " and ".join([free.expression, *free.only_sizes]) if is_proved else None,
         "needed": [*map(asdict, free.needs)] if is_proved else [],
     }

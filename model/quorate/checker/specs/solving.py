@@ -4,38 +4,38 @@ Nothing here is trusted. The condition becomes part of the spec's `init`, and th
 then checked like any others.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import count, islice, product
+from itertools import count, product
 
 from quorate.checker.deciding.any_size import AnySizeProver
 from quorate.checker.deciding.inferred import LemmaFinder, Safety
 from quorate.checker.specs.claims import claim_name
-from quorate.checker.specs.files import Settings, SpecScenario
+from quorate.checker.specs.files import Settings, SpecScenario, sizes_in_words
+from quorate.checker.specs.long_waits import replayed
 from quorate.checker.specs.model import SpecModel, compiled
-from quorate.engines.arithmetic.conditions import condition_text, simplified
+from quorate.engines.arithmetic.conditions import condition_text, extrapolated, simplified
 from quorate.engines.arithmetic.races import Race, RaceSearch, outside
 from quorate.engines.arithmetic.regions import Region
 from quorate.engines.arithmetic.steps import GaveUp
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import formulas, subterms
-from quorate.errors import EvidenceError, InputError
-from quorate.evidence.replay import first_state, prefixes, replay_refutation
+from quorate.errors import InputError
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.free_constants import FreeConstants, Need
-from quorate.spec.instance import SpecInstance, place_of
+from quorate.spec.instance import MISSING, SpecInstance, place_of
 from quorate.spec.language import ANY, Spec
+from quorate.spec.types import IntType
 from quorate.system import Unknown
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Scope, value_at
 from quorate.system.first_order.grounding import TooLarge
 from quorate.system.first_order.linear import Linear
+from quorate.text import enumerated
 
 _FAR_BELOW_ZERO = -(10**9)
-_MOST_STEPS = 100_000
-"""The longest counterexample that is replayed."""
 _ONLY_LISTED = "No condition could be proved for all sizes at once."
 _HEAD_START, _USUAL_DEPTH = 3, 8
 _SHORTEST_TURN = 1.0
@@ -58,11 +58,14 @@ def solved(
 
 def _minimums(spec: type[Spec], settings: Settings) -> tuple[tuple[str, int], ...]:
     """Assume that a constant is positive, unless the spec bounds it or gives it a smaller value."""
-    search, minimums = _search_of(settings.instance(spec), ()), []
+    search, minimums, assumed = _search_of(settings.instance(spec), ()), [], fo.TRUE
     for constant in search.constants:
-        if search.start_with(fo.less(constant, fo.number(_FAR_BELOW_ZERO)), lambda: 60) is not None:
-            usual = getattr(spec, constant.data.name, 1)
-            minimums.append((constant.data.name, min(1, usual)))
+        least = min(1, getattr(spec, constant.data.name, 1))
+        bounded = fo.and_(assumed, fo.less(fo.number(least - 1), constant))
+        is_very_low = fo.less(constant, fo.number(_FAR_BELOW_ZERO))
+        if search.allows(is_very_low) and search.allows(bounded):
+            minimums.append((constant.data.name, least))
+            assumed = bounded
     return tuple(minimums)
 
 
@@ -96,35 +99,73 @@ class _Solver:
                 sizes = {**instances[0].sizes, sort: size}
                 searched.setdefault(str(sizes), replace(general, sizes=sizes))
         self._searches = {_search_of(own, methods): own for own in searched.values()}
+        self._limits = list[Region]()
+        """The regions that an endless series of counterexamples approaches."""
         self._names = {term: term.data.name for term in next(iter(self._searches)).constants}
         self._names |= {length: f"len({sort})" for sort, length in self._lengths.items()}
 
     def solve(self, seconds: float) -> Settings:
         with suppress(GaveUp):
             self._search(countdown(seconds / 2))
+        if hopeless := self._without_safe_values():
+            return self._never_safe(hopeless)
         regions = self._simplified(countdown(seconds / 8))
-        if () not in regions and not self._is_general(regions, countdown(seconds / 4)):
+        if not self._is_general(regions, countdown(seconds / 4)):
             self._keep_listed_sizes()
             regions = self._simplified(countdown(seconds / 8))
         return replace(self._settings, free=self._explained(regions, countdown(seconds / 8)))
 
     def _search(self, remaining: Remaining) -> None:
         """Search ever deeper, in turns with the attempt to prove that the other values are safe."""
+        earlier = list[Region]()
         for depth in count():
             before = remaining()
             for search, instance in self._searches.items():
                 # Another size seldom matters unless members are counted, and is slower to search.
                 if self._lengths or instance in self._listed or depth >= _HEAD_START:
                     search.deepen(self._regions(), remaining)
+            if self._without_safe_values():
+                return
             # The next depth takes about three times as long. An unfinished proof resumes later.
             turn = min(3 * (before - remaining()), remaining())
             if turn > _SHORTEST_TURN or depth >= _USUAL_DEPTH:
                 regions = self._simplified(remaining)
-                if () in regions or self._has_lemmas(regions, countdown(max(turn, _SHORTEST_TURN))):
-                    return
+                guessed = [] if self._lengths else extrapolated(earlier, regions)
+                for limits in ([], guessed) if guessed else ([],):
+                    proving = countdown(max(turn, _SHORTEST_TURN))
+                    if self._has_lemmas([*regions, *limits], proving):
+                        self._limits += limits
+                        return
+                earlier = regions
+
+    def _without_safe_values(self) -> list[RaceSearch]:
+        """Return the searches whose counterexamples leave no values for one of the listed sizes."""
+        safe = outside(self._regions())
+        listed = (search for search, own in self._searches.items() if own in self._listed)
+        if hopeless := [search for search in listed if not search.allows(safe)]:
+            return hopeless[:1] if self._lengths else [s for s in self._searches if s.unsafe]
+        return []
+
+    def _never_safe(self, searches: Sequence[RaceSearch]) -> Settings:
+        """Return the settings under which the check shows a counterexample."""
+        free, last = self._free, searches[-1]
+        if all(self._replayed(own, race, "") for own in searches for race in own.unsafe.values()):
+            sizes = " and ".join(sizes_in_words(search.sizes) for search in searches)
+            sentence = f"No values of {enumerated(free.names)} are safe"
+            sentence += f" for {sizes}{' at once' if searches[1:] else ''}" if sizes else ""
+            sentence += f", if {enumerated(free.clauses)}" if free.clauses else ""
+            if others := [name for name in self._valueless if name not in free.names]:
+                sentence += f", unless you limit {enumerated(others)} or solve for that too"
+            free = replace(free, never_safe=f"{sentence}.")
+        return replace(self._settings, sizes=last.sizes, free=free)
+
+    @property
+    def _valueless(self) -> list[str]:
+        constants = (a for a in self._listed[0].attributes if a.is_constant and a.start is MISSING)
+        return [constant.name for constant in constants if isinstance(constant.type, IntType)]
 
     def _regions(self) -> list[Region]:
-        regions = list[Region]()
+        regions = [*self._limits]
         for search in self._searches:
             sizes = (Linear({n: 1}) - search.sizes[sort] for sort, n in self._lengths.items())
             is_this_size = [side for size in sizes for side in (size, -size)]
@@ -173,7 +214,9 @@ class _Solver:
             sort: [SpecScenario(own).sizes[sort] for own in listed] for sort in listed[0].sizes
         }
         self._settings = replace(self._settings, sizes=sizes)
-        self._free = replace(self._free, remarks=[*self._free.remarks, _ONLY_LISTED])
+        only_sizes = [f"len({sort}) in {numbers}" for sort, numbers in sizes.items()]
+        remarks = [*self._free.remarks, _ONLY_LISTED]
+        self._free = replace(self._free, remarks=remarks, only_sizes=only_sizes)
         if len(listed) == 1:
             self._names = {t: n for t, n in self._names.items() if t not in self._lengths.values()}
             self._lengths = {}
@@ -181,9 +224,6 @@ class _Solver:
     def _explained(self, regions: Sequence[Region], remaining: Remaining) -> FreeConstants:
         """Return the condition, with a counterexample just outside each of its inequalities."""
         races = [(search, race) for search in self._searches for race in search.unsafe.values()]
-        if () in regions:
-            is_shown = all(self._replayed(search, race, "") for search, race in races)
-            return replace(self._free, is_never_safe=is_shown)
         needs, remarks = list[Need](), [*self._free.remarks]
         for region in regions:
             others = outside(other for other in regions if other != region)
@@ -195,6 +235,7 @@ class _Solver:
                 needs.append(need)
             else:
                 remarks.append(f"{text} may be stricter than necessary.")
+        remarks += self._about_defaults(regions)
         actions = {action.name for _, race in races for action, _ in race.calls}
         return replace(
             self._free,
@@ -203,6 +244,13 @@ class _Solver:
             remarks=remarks,
             racing_actions=frozenset({*actions, *(race.last_action for _, race in races)}),
         )
+
+    def _about_defaults(self, regions: Sequence[Region]) -> Iterator[str]:
+        search = next(iter(self._searches))
+        defaults = {term: getattr(self._spec, term.data.name, None) for term in search.constants}
+        equations = [fo.equal(term, fo.number(n)) for term, n in defaults.items() if n is not None]
+        if not search.allows(fo.and_(outside(regions), *equations)):
+            yield "The values in the spec itself do not meet the condition."
 
     def _need(self, text: str, places: Sequence[fo.Term], remaining: Remaining) -> Need | None:
         with suppress(GaveUp):
@@ -213,21 +261,12 @@ class _Solver:
         return None
 
     def _replayed(self, search: RaceSearch, race: Race, inequality: str) -> Need | None:
-        """Replay every step of the race, in the compiled spec and in CPython."""
         model = SpecModel(self._searches[search], errors=race.violated == NO_ERRORS)
-        system, grounding = model.system, model.grounding
-        claim = model.property_of(race.violated)
-        start = {s: table for s, table in race.start.items() if s in grounding.source.variables}
-        steps = [
-            (name, grounding.encode(inputs)) for name, inputs in islice(race.steps, _MOST_STEPS)
-        ]
-        try:
-            trace = next(prefixes(system, first_state(system, grounding.encode(start)), steps))
-            replay_refutation(system, trace, claim)
-            model.confirm(trace, claim)
-        except EvidenceError:
+        if (trace := replayed(model, race)) is None:
             return None
-        values = {c.data.name: value_at(race.start, c.data, ()) for c in search.constants}
+        values = {
+            s.name: value_at(race.start, s, ()) for s in race.start if s.name in self._valueless
+        }
         return Need(inequality, values, search.sizes, claim_name(race.violated), len(trace))
 
 

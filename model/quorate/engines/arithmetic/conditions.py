@@ -1,6 +1,7 @@
 """Turns the unsafe regions of a search into the condition that a person would write."""
 
 from collections.abc import Callable, Mapping, Sequence
+from itertools import product
 from operator import mul
 from typing import Any, TypeAlias
 
@@ -29,7 +30,8 @@ def simplified(
     safe = outside(regions)
     needed = _without_redundant([_widened(region, safe, example) for region in regions], example)
     plain = [region for region in needed if len(region) <= 1]
-    if plain == needed and not any(unknown.op is Op.SUM for unknown in unknowns):
+    sizes = [unknown for unknown in unknowns if unknown.op is Op.SUM]
+    if () in needed or (plain == needed and not sizes):
         return needed
     # A trace has definite counts, so the regions of `r + w <= n` form a staircase.
     for count in (1, 2):
@@ -38,7 +40,23 @@ def simplified(
                 sides = _fitted(count, unknowns, safe, outside(given), example, remaining)
                 if sides:
                     return _without_redundant([*given, *((side,) for side in sides)], example)
+    if sizes:
+        # A quorum above the size is safe in a useless way, which the condition need not describe.
+        fits = fo.and_(*(fo.not_(fo.less(fo.add(*sizes), unknown)) for unknown in unknowns))
+        matters = fo.or_(fits, fo.not_(safe))
+        if sides := _fitted(1, unknowns, safe, matters, example, remaining):
+            return [tuple(sides)]
     return needed
+
+
+def extrapolated(earlier: Sequence[Region], later: Sequence[Region]) -> list[Region]:
+    """Return the regions that have grown since a shorter search, without the sides that moved.
+
+    For example, a side `wait < 2 * period` becomes `wait < 3 * period` with one more heartbeat.
+    """
+    pairs = product([r for r in earlier if r not in later], [r for r in later if r not in earlier])
+    shared = (tuple(side for side in new if side in old) for old, new in pairs)
+    return [*filter(None, shared)]
 
 
 def _widened(region: Region, safe: Term, example: Example) -> Region:

@@ -12,11 +12,13 @@ from quorate.engines.arithmetic.regions import Call, Region, region_of
 from quorate.engines.arithmetic.steps import Steps, model_of, scope_of
 from quorate.engines.contract import Remaining
 from quorate.system import Formula
+from quorate.system.cpu_time import solved
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Scope, value_at
 from quorate.system.first_order.terms import Interpretation, Term
 from quorate.system.first_order.translation import within
 
+_BRIEFLY = 5.0
 _SMALL_BOUNDS = (1, 2, 3, 5, 10, 100, 10_000)
 
 
@@ -78,6 +80,10 @@ class RaceSearch:
         """Return an initial state that satisfies the condition, if there is one."""
         model = model_of(self._starts, remaining, self._steps.holds(condition))
         return None if model is None else scope_of(self._steps.state(model, 0), self.sizes)
+
+    def allows(self, condition: Term) -> bool:
+        """Whether an initial state may satisfy the condition."""
+        return bool(solved(self._starts, _BRIEFLY, self._steps.holds(condition)) != z3.unsat)
 
     def deepen(self, known: Iterable[Region], remaining: Remaining) -> None:
         """Search one step deeper, for all values outside the regions that are `known` to fail."""

@@ -48,7 +48,8 @@ class Ingredients:
         wide = {symbol for symbol in self._system.variables if is_wide(symbol.result)}
         if not wide or any(symbol.is_sparse for symbol in self._system.variables):
             return False
-        return not wide <= self._changing or (len(wide) > 1 and bool(self.durations))
+        has_timers = len(self.numbers) > 1 and bool(self.durations)
+        return has_timers or not wide <= self._changing
 
     @cached_property
     def flags(self) -> list[Term]:
