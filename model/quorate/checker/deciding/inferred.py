@@ -102,8 +102,10 @@ class LemmaFinder:
     @property
     def needs_arithmetic(self) -> bool:
         """Whether there may be timers or free quorum sizes, which no built-in family has."""
-        is_ours = self.spec is not None and is_built_in(self.spec.instance.spec)
-        return not is_ours and self.numbers.are_needed
+        instance = self.spec.instance if self.spec else None
+        if instance and is_built_in(instance.spec):
+            return False
+        return bool(instance and instance.free) or self.numbers.are_needed
 
     def about_numbers(
         self, claim: Safety, fixed: Sizes, remaining_seconds: Remaining

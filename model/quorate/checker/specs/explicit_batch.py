@@ -50,6 +50,9 @@ TIMER_TURNS = ((0.7, 1.0), (19.0, math.inf))
 """A clock seldom lets the search end, and lemmas about time take some seconds to infer."""
 CONSTRAINED_TURNS = ((0.7, math.inf),)
 _LONG_WAIT = 30
+"""The explicit search soon finds a race between timers of up to this many ticks."""
+_FOR_A_RACE, _FOR_AN_EXPECTED_RACE = 1.5, 8.0
+"""The seconds for finding a race before the symbolic engines get all the time."""
 _FEW_MEMBERS = 3
 """With more members in a sort, a proof for any size is often the quickest."""
 _BEFORE_ANY_SIZE = 0.5
@@ -192,8 +195,10 @@ class ExplicitBatch:
             if _is_exact(searched) or search_seconds == math.inf:
                 yield searched
             yield from self._after_waiting(query, 3 * symbolic_seconds)
-        if not turns and query.expectation is not Expectation.HOLDS:
-            yield from self._after_waiting(query, self.seconds)
+        if not turns and not self._is_liveness(method_of(query)):
+            should_hold = query.expectation is Expectation.HOLDS
+            seconds = _FOR_A_RACE if should_hold else _FOR_AN_EXPECTED_RACE
+            yield from self._after_waiting(query, seconds, longer_than=0)
         self.begins()
         yield (result := symbolic(self.seconds))
         yield from self._after_waiting(query, self.seconds)
@@ -205,13 +210,15 @@ class ExplicitBatch:
         yield self._walked(query)
         yield result
 
-    def _after_waiting(self, query: Query, seconds: float) -> Iterator[Result]:
+    def _after_waiting(
+        self, query: Query, seconds: float, longer_than: int = _LONG_WAIT
+    ) -> Iterator[Result]:
         """Search with many ticks at a time, if a duration is too long for the other searches."""
         model = query.model()
-        if not isinstance(model, SpecModel) or model.system.is_finite:
+        if not (isinstance(model, SpecModel) and _has_timers(model)):
             return
         durations = model.lemma_finder.numbers.durations
-        if model.instance.free or any(each.constant > _LONG_WAIT for each in durations):
+        if model.instance.free or any(each.constant > longer_than for each in durations):
             self.begins()
             remaining = countdown(min(seconds, self.seconds / 4))
             if refuted := refuted_after_waiting(model, method_of(query), remaining):

@@ -37,8 +37,10 @@ from quorate.text import enumerated
 
 _FAR_BELOW_ZERO = -(10**9)
 _ONLY_LISTED = "No condition could be proved for all sizes at once."
-_HEAD_START, _USUAL_DEPTH = 3, 8
-_SHORTEST_TURN = 1.0
+_HEAD_START = 3
+"""The listed sizes are searched this many steps deeper than a size that stands for the others."""
+_USUAL_DEPTH, _SHORTEST_TURN = 8, 1.0
+"""A proof is tried from this depth on, or earlier once it would get this many seconds."""
 
 
 def solved(
@@ -83,6 +85,8 @@ def _search_of(instance: SpecInstance, methods: Sequence[str]) -> RaceSearch:
 
 
 class _Solver:
+    """Collects the unsafe values at a few sizes of one spec, and describes the rest."""
+
     def __init__(
         self, spec: type[Spec], settings: Settings, free: FreeConstants, methods: Sequence[str]
     ) -> None:
@@ -131,7 +135,8 @@ class _Solver:
             if turn > _SHORTEST_TURN or depth >= _USUAL_DEPTH:
                 regions = self._simplified(remaining)
                 guessed = [] if self._lengths else extrapolated(earlier, regions)
-                for limits in ([], guessed) if guessed else ([],):
+                can_start = all(own.allows(outside([*regions, *guessed])) for own in self._searches)
+                for limits in ([], guessed) if guessed and can_start else ([],):
                     proving = countdown(max(turn, _SHORTEST_TURN))
                     if self._has_lemmas([*regions, *limits], proving):
                         self._limits += limits
@@ -157,7 +162,8 @@ class _Solver:
             if others := [name for name in self._valueless if name not in free.names]:
                 sentence += f", unless you limit {enumerated(others)} or solve for that too"
             free = replace(free, never_safe=f"{sentence}.")
-        return replace(self._settings, sizes=last.sizes, free=free)
+            return replace(self._settings, sizes=last.sizes, free=free)
+        return replace(self._settings, free=free)
 
     @property
     def _valueless(self) -> list[str]:
@@ -193,7 +199,7 @@ class _Solver:
         if compiled(scenario.instance, ()).errors:
             goals.append((scenario.ungrounded_model, NO_ERRORS))
         for model, name in goals:
-            finder = LemmaFinder(model.first_order, model.properties)
+            finder = LemmaFinder(model.first_order, model.properties, model.spec)
             lemmas = finder.about_numbers(model.properties[name], model.fixed, remaining)
             if next(lemmas, None) is None:
                 return False
