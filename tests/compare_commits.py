@@ -17,6 +17,7 @@ import zipfile
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
+from unittest.mock import patch
 
 import quorate
 from quorate.analysis.inputs import read_inputs
@@ -145,7 +146,9 @@ def qualifiers(reading):
 
 
 def availability(reading):
-    data = quorate.availability(reading.given.path).to_json()
+    # The solver has a limit in wall time here, so its answers would vary with the machine's load.
+    with patch("quorate.families.windows.availability.lost_claims.SECONDS", 0):
+        data = quorate.availability(reading.given.path).to_json()
     for key, value in data.items():
         yield f"availability {key}", value
 
