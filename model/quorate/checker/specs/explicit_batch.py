@@ -217,8 +217,11 @@ class ExplicitBatch:
         model = query.model()
         if not (isinstance(model, SpecModel) and _has_timers(model)):
             return
+        free = model.instance.free
+        if free and not free.never_safe and query.expectation is Expectation.HOLDS:
+            return  # The search for the condition has done the same.
         durations = model.lemma_finder.numbers.durations
-        if model.instance.free or any(each.constant > longer_than for each in durations):
+        if free or any(each.constant > longer_than for each in durations):
             self.begins()
             remaining = countdown(min(seconds, self.seconds / 4))
             if refuted := refuted_after_waiting(model, method_of(query), remaining):

@@ -121,10 +121,10 @@ class LemmaSearch:
         proposed, enough = None, 4 if any(self._ingredients.quorums()) else 3
         for size in (2, 1, 3, 4, 5):
             self._add_instance(size)
-            needed = self._proof()
-            if size >= enough and needed != proposed:
+            needed = self._pruned(self._proof())
+            if size >= enough and (proposed is None or set(needed) != set(proposed)):
                 proposed = needed
-                self.latest = (*self._always_proposed, *self._pruned(needed))
+                self.latest = (*self._always_proposed, *proposed)
                 yield self.latest
 
     def _add_instance(self, size: int) -> None:
@@ -132,7 +132,7 @@ class LemmaSearch:
         if tuple(sizes.values()) not in self._instances:
             instance = self._instances[tuple(sizes.values())] = _Instance(self._system, sizes)
             try:
-                for _ in range(_STARTS):
+                for _ in range(_STARTS // len(self._instances)):
                     if start := self._random_start(instance):
                         self._walk(start, sizes, _LONG_WALK)
             except _Unprovable:
@@ -186,13 +186,18 @@ class LemmaSearch:
         """Drop each lemma without which the others remain a proof, from the longest down."""
         for lemma in sorted(lemmas, key=lambda lemma: -sum(1 for _ in subterms([lemma]))):
             others = [other for other in lemmas if other is not lemma]
-            if not any(
-                instance.breaking_step(goal, [*self._given, *others], self._remaining)
-                for instance in self._instances.values()
-                for goal in (self._goal, fo.and_(*others))
-            ):
+            if all(self._suffice(others, instance) for instance in self._instances.values()):
                 lemmas = others
         return lemmas
+
+    def _suffice(self, lemmas: Sequence[Term], instance: _Instance) -> bool:
+        assumed = [*self._given, *lemmas]
+        for user in (None, *lemmas):
+            if not set(instance.supports[user]).issubset(assumed):
+                if instance.breaking_step(user or self._goal, assumed, self._remaining):
+                    return False
+                instance.supports[user] = instance.core(assumed)
+        return True
 
     def _random_start(self, instance: _Instance) -> Interpretation | None:
         """Return an initial state in which the numbers have small random values, if they may."""
