@@ -63,6 +63,7 @@ FLAWS_AND_TWINS = [
     ("not-modelled", totem("merge: 3600000"), totem("merge: 400")),
     ("not-modelled", disks("Number of slots : 1"), disks("Number of slots : 2")),
     ("not-modelled", disks("Timeout (loop) : 60"), disks("Timeout (loop) : 1")),
+    ("not-modelled", *(disks(f"Timeout (loop) : {n}\nTimeout (msgwait) : 30") for n in (13, 12))),
     ("not-modelled", *(disks(f"UUID : {'a' * 36}", f"UUID : {digit * 36}") for digit in "ba")),
     ("corosync-not-ready", joined(7, 3), joined(3, 3)),
     ("corosync-not-ready", joined(3, 9), joined(3, 3)),

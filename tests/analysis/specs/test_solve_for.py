@@ -153,6 +153,17 @@ def test_a_copy_of_the_default_is_refused(lease, member):
         solve(lease(members=member))
 
 
+@pytest.mark.slow
+def test_a_global_may_be_the_default_only_if_nothing_else_reads_it(lease):
+    def with_global(path):
+        path.write_text("HOLD = 2\n" + path.read_text().replace("[int] = 2", "[int] = HOLD"))
+        return path
+
+    assert solve(with_global(lease()))[0] == 0
+    with pytest.raises(q.InputError, match="HOLD would keep its default"):
+        solve(with_global(lease(runs="self.now < HOLD")))
+
+
 @pytest.mark.parametrize("name", ["now", "holds", "tll", ""])
 def test_only_an_integer_constant_can_be_solved_for(lease, name):
     with pytest.raises(q.InputError, match=r"not an integer constant.*use hold or ttl"):

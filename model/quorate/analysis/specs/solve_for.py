@@ -81,7 +81,8 @@ def _refuse_copies(spec: type[Spec], names: Sequence[str]) -> None:
     classes = [*filter(is_users, spec.__mro__)]
     owners = {"cls", "type", "__class__", "super", *(cls.__name__ for cls in classes)}
     for file in dict.fromkeys(place_of(cls).source for cls in classes):
-        for node in ast.walk(parsed(file, file_text(file))):
+        tree = parsed(file, file_text(file))
+        for node in ast.walk(tree):
             reads: list[ast.expr] = []
             if isinstance(node, ast.Attribute) and node.attr in names:
                 is_of_class = owners.intersection(re.findall(r"\w+", ast.unparse(node.value)))
@@ -90,12 +91,28 @@ def _refuse_copies(spec: type[Spec], names: Sequence[str]) -> None:
                 evaluated = (s.args if isinstance(s, ast.FunctionDef) else s for s in node.body)
                 used = (n for part in evaluated for n in ast.walk(part) if isinstance(n, ast.Name))
                 reads = [n for n in used if n.id in names and isinstance(n.ctx, ast.Load)]
+                reads += _other_uses_of_defaults(node, tree, names)
             if reads:
                 reason = (
                     f"{ast.unparse(reads[0])} would keep its default here under --solve-for; read "
                     "the constant through self, in a method or in @q.init"
                 )
                 raise InputError(reason, Place(file, reads[0].lineno))
+
+
+def _other_uses_of_defaults(
+    spec: ast.ClassDef, module: ast.Module, names: Sequence[str]
+) -> list[ast.expr]:
+    """Return the further reads of a global such as `TTL` in `ttl: q.Const[int] = TTL`."""
+    defaults = list[ast.expr]()
+    for statement in spec.body:
+        match statement:
+            case ast.AnnAssign(ast.Name(name), _, value) | ast.Assign([ast.Name(name)], value):
+                if name in names and isinstance(value, ast.Name | ast.Attribute):
+                    defaults.append(value)
+    copied = {ast.dump(default) for default in defaults}
+    uses = (node for node in ast.walk(module) if isinstance(node, ast.Name | ast.Attribute))
+    return [use for use in uses if ast.dump(use) in copied and use not in defaults]
 
 
 def _with_constants(

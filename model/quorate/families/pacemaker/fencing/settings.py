@@ -301,6 +301,9 @@ SBD_VARIABLES: Table = SettingsTable(
     ),
 )
 
+SBD_IO_SECONDS, SBD_LOOP_SECONDS = 3, 1
+"""The defaults of sbd's I/O and loop timeouts (B7)."""
+
 SBD_OPTIONS: Table = SettingsTable(
     "option",
     ALL,

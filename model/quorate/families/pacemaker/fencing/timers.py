@@ -13,9 +13,9 @@ from quorate.families.pacemaker.config import MEASURED_FENCING, Config
 from quorate.families.pacemaker.fencing.config import Sbd
 from quorate.families.pacemaker.fencing.lead import lead_of
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, Fencing
-from quorate.families.pacemaker.fencing.settings import Kind
+from quorate.families.pacemaker.fencing.settings import SBD_IO_SECONDS, SBD_LOOP_SECONDS, Kind
 
-_DISK_GRACE = 4
+_DISK_GRACE = SBD_IO_SECONDS + SBD_LOOP_SECONDS
 """The seconds for which sbd, by default, feeds the watchdog after its last disk read (B7)."""
 
 

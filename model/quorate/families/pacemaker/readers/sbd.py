@@ -9,8 +9,10 @@ from typing import Any
 from quorate.errors import InputError, Place
 from quorate.families.kit.agreement import Agreement, MemberSettings, member_names
 from quorate.families.kit.value_types import AddNote
-from quorate.families.pacemaker.fencing.config import RECOVERY, Doubt, Sbd
+from quorate.families.pacemaker.fencing.config import RECOVERY, SAFETY, Doubt, Sbd
 from quorate.families.pacemaker.fencing.settings import (
+    SBD_IO_SECONDS,
+    SBD_LOOP_SECONDS,
     SBD_OPTIONS,
     SBD_VARIABLES,
     SBD_VARIABLES_READ,
@@ -121,19 +123,25 @@ def read_sbd(
 
 
 def _unusable_disks(texts: Sequence[tuple[str, str]], nodes: int) -> Iterator[Doubt]:
-    """Judge the figures of `sbd dump` that the model does not use (B4)."""
+    """Judge the figures of `sbd dump` that the model does not use (B4, B7)."""
     paths, uuids = set[str](), dict[str, Place]()
     for source, text in texts:
         for dump in re.finditer(r"==Dumping header on disk (\S++)([^=]*+)", text):
             place = Place(source, text.count("\n", 0, dump.start()) + 1)
             paths.add(dump[1])
             uuids |= dict.fromkeys(re.findall(r"UUID\s*+: ([\da-f-]{36})", dump[2]), place)
-            figures = dict(re.findall(r"(slots|loop|watchdog)\)?\s*+: (\d{1,9})", dump[2]))
+            figures = dict(re.findall(r"(slots|loop|watchdog|msgwait)\)?\s*+: (\d{1,9})", dump[2]))
             if int(figures.get("slots", nodes)) < nodes:
                 yield Doubt(f"an SBD disk has too few slots; {_RECREATE}", place=place)
-            if int(figures.get("loop", 0)) >= int(figures.get("watchdog", 0)) > 0:
+            loop, watchdog, msgwait = (
+                int(figures.get(n, 0)) for n in ("loop", "watchdog", "msgwait")
+            )
+            if loop >= watchdog > 0:
                 reason = "an SBD disk's loop timeout is not below its watchdog timeout"
                 yield Doubt(f"{reason}; {_RECREATE}", place=place)
+            elif loop > SBD_LOOP_SECONDS and 0 < msgwait < SBD_IO_SECONDS + loop + watchdog:
+                reason = "an SBD disk's msgwait does not cover its watchdog, loop and I/O timeouts"
+                yield Doubt(f"{reason}; {_RECREATE}", SAFETY, place=place)
     if len(uuids) > len(paths):
         reason = "the dumps of an SBD disk show different UUIDs"
         yield Doubt(f"{reason}; give all nodes the same disk", place=[*uuids.values()][-1])
