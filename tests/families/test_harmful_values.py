@@ -4,7 +4,7 @@ import pytest
 
 import quorate
 from quorate.checker.notes import NoteKind
-from tests.families.edited import example
+from tests.families.edited import example, file
 from tests.families.note_cases import DRBD, HANA, QDEVICE, TRIO
 
 
@@ -27,6 +27,15 @@ def dump(line):
 
 def disks(*lines):
     return HANA.sub("/dev/disk/by-id/scsi-sbd", "/dev/sdb").add("*.crm", "".join(map(dump, lines)))
+
+
+def built(command):
+    return file(
+        "build.sh",
+        f"pcs cluster setup c n1 n2 n3\n{command}\npcs stonith sbd enable device=/dev/sdb\n"
+        "pcs cluster start --all\n"
+        "pcs stonith create sbd fence_sbd devices=/dev/sdb power_timeout=20",
+    )
 
 
 def joined(last_id, last_address):
@@ -83,3 +92,19 @@ def test_only_the_harmful_value_is_reported(tmp_path, note_id, flaw, twin):
         }
 
     assert (reported(flaw), reported(twin)) == ({note_id}, set())
+
+
+@pytest.mark.parametrize(
+    "with_loop",
+    [
+        lambda loop: built(f"pcs stonith sbd device setup device=/dev/sdb loop-timeout={loop}"),
+        lambda loop: built(f"sbd -d /dev/sdb -3 {loop} create"),
+        lambda loop: HANA.sub("(?=SBD_WATCHDOG_DEV)", f"Timeout (loop) : {loop}\n"),
+    ],
+)
+def test_a_slow_sbd_loop_is_doubted_in_every_form(tmp_path, with_loop):
+    def doubts(loop):
+        notes = quorate.load(with_loop(loop).save(tmp_path)).notes
+        return [note for note in notes if "loop" in note.text]
+
+    assert (len(doubts(13)), doubts(1)) == (1, [])

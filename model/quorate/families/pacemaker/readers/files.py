@@ -297,9 +297,8 @@ def _sbd(parts: Sequence[Part], add_note: AddNote, build: Build | None, nodes: i
     if any("SBD_" in part.output.text for part in whole):
         parts = [part for part in parts if part.is_whole or "SBD_" not in part.output.text]
     texts = [(part.source, part.output.in_place) for part in parts]
-    sbd = read_sbd(texts, add_note, [part.output.host for part in parts], nodes)
-    if sbd and build and build.sbd_headers and build.sbd_place:
-        sbd = replace(sbd, msgwaits=dict.fromkeys(sbd.msgwaits, build.sbd_place))
+    created_at = build.sbd_place if build and build.sbd_headers else None
+    sbd = read_sbd(texts, add_note, [part.output.host for part in parts], nodes, created_at)
     if sbd and (filtered := [part for part in parts if not part.is_whole]):
         reason = "a command shows only some SBD settings; supply its whole output, or use cat"
         return replace(sbd, doubts=(*sbd.doubts, Doubt(reason, place=filtered[0].place)))

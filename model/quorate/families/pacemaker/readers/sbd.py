@@ -25,10 +25,10 @@ _NUMERIC = {f"-{letter}" for letter in "SsC12345tIF"}
 _LONGEST_VALUE = 4096
 _ASSIGNMENT = re.compile(r"\s*(?:export\s+)?([A-Za-z_]\w*)=(.*)")
 _VALUE = re.compile(r"""(?:"([^"]*)"|'([^']*)'|([^\s"']*))(?:\s+#.*|\s*)""")
-_HEADER = re.compile(r"\s*Timeout \((watchdog|msgwait)\)\s*: (\d{1,9})\s*$")
+_HEADER = re.compile(r"\s*Timeout \((watchdog|loop|msgwait)\)\s*: (\d{1,9})\s*$")
 _WITHOUT_EFFECT = re.compile(
     r"\s*+(?:[#;]|$|==Dumping |==Header on disk \S++ is dumped|\d++\s++\S++\s++clear"
-    r"|(?:Header version|UUID|Number of slots|Sector size|Timeout \((?:allocate|loop)\))\s*+:)"
+    r"|(?:Header version|UUID|Number of slots|Sector size|Timeout \(allocate\))\s*+:)"
 )
 """Comments, and the other lines of `sbd dump` and `sbd list`."""
 _WATCHDOG = re.compile(r"/dev/.*(?:watchdog|wd).*")
@@ -80,11 +80,13 @@ def read_sbd(
     add_note: AddNote = lambda _: None,
     hosts: Sequence[str] = (),
     nodes: int = 0,
+    created_at: Place | None = None,
 ) -> Sbd | None:
     """Read the SBD settings from /etc/sysconfig/sbd and `sbd dump` output, in one text or several.
-    `texts` has pairs of source name and text, and `hosts` has the host of each, if known."""
+    `texts` has pairs of source name and text, and `hosts` has the host of each, if known.
+    `created_at` is the command of a build script from which the disks' timeouts come."""
     copies: list[tuple[str, Place, dict[str, tuple[str, Place]]]] = []
-    headers: dict[str, dict[int, Place]] = {"watchdog": {}, "msgwait": {}}
+    headers: dict[str, dict[int, Place]] = {"watchdog": {}, "loop": {}, "msgwait": {}}
     doubts = [*_unusable_disks(texts, nodes)]
     for (source, whole), host in zip(texts, hosts or [""] * len(texts), strict=True):
         own = {}
@@ -99,7 +101,7 @@ def read_sbd(
                     reason = f"quorate does not know the SBD variable {written(match[1])}"
                     doubts.append(Doubt(reason, SBD_VARIABLES.unknown, place=place))
             elif match := _HEADER.match(line):
-                headers[match[1]].setdefault(1000 * int(match[2]), place)
+                headers[match[1]].setdefault(1000 * int(match[2]), created_at or place)
             elif not _WITHOUT_EFFECT.match(line):
                 reason = "quorate cannot read a line in the SBD settings"
                 doubts.append(Doubt(reason, place=place))
@@ -108,6 +110,7 @@ def read_sbd(
             copies.append((host, next((at for _, at in own.values()), Place(source)), own))
     if not texts:
         return None
+    doubts += _slow_loops(headers)
     configured = [copy for copy in copies if copy[2].keys() & SBD_VARIABLES_READ]
     # A host may have an unused file beside its real one.
     known_hosts = {host for host, _, _ in configured if host}
@@ -123,28 +126,31 @@ def read_sbd(
 
 
 def _unusable_disks(texts: Sequence[tuple[str, str]], nodes: int) -> Iterator[Doubt]:
-    """Judge the figures of `sbd dump` that the model does not use (B4, B7)."""
+    """Judge the figures of `sbd dump` that the model does not use (B4)."""
     paths, uuids = set[str](), dict[str, Place]()
     for source, text in texts:
         for dump in re.finditer(r"==Dumping header on disk (\S++)([^=]*+)", text):
             place = Place(source, text.count("\n", 0, dump.start()) + 1)
             paths.add(dump[1])
             uuids |= dict.fromkeys(re.findall(r"UUID\s*+: ([\da-f-]{36})", dump[2]), place)
-            figures = dict(re.findall(r"(slots|loop|watchdog|msgwait)\)?\s*+: (\d{1,9})", dump[2]))
-            if int(figures.get("slots", nodes)) < nodes:
+            if any(int(slots) < nodes for slots in re.findall(r"slots\s*+: (\d{1,9})", dump[2])):
                 yield Doubt(f"an SBD disk has too few slots; {_RECREATE}", place=place)
-            loop, watchdog, msgwait = (
-                int(figures.get(n, 0)) for n in ("loop", "watchdog", "msgwait")
-            )
-            if loop >= watchdog > 0:
-                reason = "an SBD disk's loop timeout is not below its watchdog timeout"
-                yield Doubt(f"{reason}; {_RECREATE}", place=place)
-            elif loop > SBD_LOOP_SECONDS and 0 < msgwait < SBD_IO_SECONDS + loop + watchdog:
-                reason = "an SBD disk's msgwait does not cover its watchdog, loop and I/O timeouts"
-                yield Doubt(f"{reason}; {_RECREATE}", SAFETY, place=place)
     if len(uuids) > len(paths):
         reason = "the dumps of an SBD disk show different UUIDs"
         yield Doubt(f"{reason}; give all nodes the same disk", place=[*uuids.values()][-1])
+
+
+def _slow_loops(headers: Mapping[str, Mapping[int, Place]]) -> Iterator[Doubt]:
+    """Judge the loop timeouts, which the model does not use, by the worst disk (B4, B7)."""
+    watchdogs, msgwaits = headers["watchdog"], headers["msgwait"]
+    for loop, place in headers["loop"].items():
+        longest_reset = 1000 * SBD_IO_SECONDS + loop + max(watchdogs, default=0)
+        if any(loop >= watchdog > 0 for watchdog in watchdogs):
+            reason = "an SBD disk's loop timeout is not below its watchdog timeout"
+            yield Doubt(f"{reason}; {_RECREATE}", place=place)
+        elif loop > 1000 * SBD_LOOP_SECONDS and any(0 < wait < longest_reset for wait in msgwaits):
+            reason = "an SBD disk's msgwait does not cover its watchdog, loop and I/O timeouts"
+            yield Doubt(f"{reason}; {_RECREATE}", SAFETY, place=place)
 
 
 def _member_settings(

@@ -70,7 +70,7 @@ class Build:
     corosync: dict[str, str] = field(default_factory=dict)
     """Settings by their paths in corosync.conf."""
     sbd: dict[str, str] = field(default_factory=dict)
-    sbd_headers: dict[str, tuple[str, str]] = field(default_factory=dict)
+    sbd_headers: dict[str, dict[str, str]] = field(default_factory=dict)
     """The watchdog and msgwait timeouts of each SBD disk."""
     sbd_place: Place | None = None
     bootstrap: Place | None = None
@@ -135,6 +135,7 @@ class Build:
         has_one_vote = self.corosync.get("quorum.device.net.algorithm") == "ffsplit"
         self.set_corosync("quorum.device", {"model": "net", "votes": "1" if has_one_vote else ""})
 
-    def format_disks(self, disks: list[str], watchdog: str | None, msgwait: str | None) -> None:
-        self.sbd_headers |= dict.fromkeys(disks, (watchdog or "5", msgwait or "10"))
+    def format_disks(self, disks: list[str], **timeouts: str | None) -> None:
+        given = {name: seconds for name, seconds in timeouts.items() if seconds}
+        self.sbd_headers |= dict.fromkeys(disks, {"watchdog": "5", "msgwait": "10"} | given)
         self.sbd_place = self.sbd_place or self.place

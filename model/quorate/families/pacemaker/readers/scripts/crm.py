@@ -228,7 +228,7 @@ def _initialise(build: Build, options: dict[str, str]) -> None:
         build.sbd = {"SBD_DEVICE": ";".join(disks), "SBD_WATCHDOG_TIMEOUT": timeout}
         if options.get("watchdog", "").startswith("/"):
             build.sbd["SBD_WATCHDOG_DEV"] = options["watchdog"]
-        build.format_disks(disks, "15", "30")
+        build.format_disks(disks, watchdog="15", msgwait="30")
         watchdog = "property stonith-watchdog-timeout=-1"
         _configure(cib, "primitive stonith-sbd stonith:external/sbd" if disks else watchdog)
     build.record("start")

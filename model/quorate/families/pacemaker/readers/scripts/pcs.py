@@ -257,7 +257,8 @@ def _sbd(build: Build, words: list[str]) -> None:
     match [word for word in words if not word.startswith("device=")]:
         case ["device", "setup", *rest]:
             values = pairs(rest)
-            build.format_disks(disks, values.get("watchdog-timeout"), values.get("msgwait-timeout"))
+            names = ("watchdog", "loop", "msgwait")
+            build.format_disks(disks, **{name: values.get(f"{name}-timeout") for name in names})
         case ["enable", *rest] if disks or build.nodes:
             values = {key.upper(): value for key, value in pairs(rest).items()}
             timeout = "SBD_WATCHDOG_TIMEOUT"

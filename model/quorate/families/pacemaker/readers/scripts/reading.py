@@ -109,7 +109,8 @@ class _Reader:
             with self.change(command, arguments):
                 options = [*pairwise(re.sub(r" (-\w)", r" \1 ", " ".join(words)).split())]
                 disks = [value for option, value in options if option == "-d"]
-                self.build.format_disks(disks, dict(options).get("-1"), dict(options).get("-4"))
+                watchdog, loop, msgwait = map(dict(options).get, ("-1", "-3", "-4"))
+                self.build.format_disks(disks, watchdog=watchdog, loop=loop, msgwait=msgwait)
         elif program in {"ssh", "sh", "bash"} and depth < _MOST_NESTING:
             self.nested(command, program, arguments, depth)
         else:

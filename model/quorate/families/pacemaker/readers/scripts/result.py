@@ -140,8 +140,8 @@ def _add_files(build: Build, parts: Parts) -> None:
             parts.sbd.append(Part("sbd", output, place.source))
     if build.sbd_place:
         lines = [f'{key}="{value}"' for key, value in build.sbd.items() if not supplied["sbd"]]
-        for watchdog, msgwait in build.sbd_headers.values():
-            lines += [f"Timeout (watchdog) : {watchdog}", f"Timeout (msgwait) : {msgwait}"]
+        for header in build.sbd_headers.values():
+            lines += (f"Timeout ({name}) : {seconds}" for name, seconds in header.items())
         # Findings about SBD point at the line of its timeout, which must be the command's line.
         lines.sort(key=lambda line: not line.startswith("SBD_WATCHDOG_TIMEOUT"))
         output = Output("", "", build.sbd_place.line or 1, "\n".join(lines))
