@@ -17,13 +17,14 @@ from quorate.system.first_order.terms import Domain, Maybe, Members, Numbers, Op
 _WIDTH = 96
 """Of a line, without the indentation of a method."""
 
-_OPPOSITES: Mapping[type[ast.cmpop], type[ast.cmpop]] = {
+OPPOSITES: dict[type[ast.cmpop], type[ast.cmpop]] = {
     ast.Eq: ast.NotEq,
     ast.Lt: ast.GtE,
     ast.Gt: ast.LtE,
     ast.In: ast.NotIn,
     ast.Is: ast.IsNot,
 }
+OPPOSITES |= {second: first for first, second in OPPOSITES.items()}
 
 
 def lemma_source(spec: CompiledSpec, formula: Term) -> tuple[str, str]:
@@ -110,10 +111,9 @@ class _Simplifier(ast.NodeTransformer):
         return node
 
     def visit_UnaryOp(self, node: ast.UnaryOp) -> ast.AST:
-        opposites = {**_OPPOSITES, **{b: a for a, b in _OPPOSITES.items()}}
         match node:
-            case ast.UnaryOp(ast.Not(), ast.Compare(left, [op], right)) if type(op) in opposites:
-                return self.visit_Compare(ast.Compare(left, [opposites[type(op)]()], right))
+            case ast.UnaryOp(ast.Not(), ast.Compare(left, [op], right)) if type(op) in OPPOSITES:
+                return self.visit_Compare(ast.Compare(left, [OPPOSITES[type(op)]()], right))
             case ast.UnaryOp(ast.Not(), ast.BoolOp(op, values)):
                 dual = ast.Or() if isinstance(op, ast.And) else ast.And()
                 return self.visit_BoolOp(

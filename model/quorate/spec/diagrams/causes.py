@@ -18,17 +18,9 @@ from quorate.spec.debugger import Debugger, Violation
 from quorate.spec.diagrams.cells import Path
 from quorate.spec.interpreter import SpecError, SpecState
 from quorate.spec.language import Role, Sort
+from quorate.spec.printing import OPPOSITES
 from quorate.spec.reading import named_by, tree_of
 from quorate.spec.values import ordered, shown
-
-_OPPOSITES: dict[type[ast.cmpop], type[ast.cmpop]] = {
-    ast.Eq: ast.NotEq,
-    ast.Lt: ast.GtE,
-    ast.Gt: ast.LtE,
-    ast.In: ast.NotIn,
-    ast.Is: ast.IsNot,
-}
-_OPPOSITES |= {second: first for first, second in _OPPOSITES.items()}
 
 
 @dataclass(frozen=True)
@@ -52,6 +44,8 @@ class _Condition:
     def text(self, is_true: bool) -> str:
         tree, variables = ast.parse(self.source, mode="eval").body, dict(self.variables)
         match tree:
+            case ast.Call(ast.Attribute(_, "at") | ast.Name("at"), [_, *_, ast.Constant(label)]):
+                return f"{'' if is_true else 'not '}at {shown(label)}"
             case ast.Call(name, [ast.Name(subject)], []) | ast.Subscript(name, ast.Name(subject)):
                 if (
                     isinstance(variables.get(subject), Sort)
@@ -64,7 +58,7 @@ class _Condition:
                 node.id = shown(variables[node.id])
         if not is_true:
             if isinstance(tree, ast.Compare) and len(tree.ops) == 1:
-                tree.ops = [_OPPOSITES[type(tree.ops[0])]()]
+                tree.ops = [OPPOSITES[type(tree.ops[0])]()]
             else:
                 tree = ast.UnaryOp(ast.Not(), tree)
         return re.sub(r"\bself\.", "", ast.unparse(tree))

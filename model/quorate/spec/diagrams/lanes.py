@@ -52,12 +52,12 @@ def tracks(
     known = {*members, *lanes.values()}
 
     def lane(subjects: Sequence[Any], names: set[str]) -> str:
-        """Choose the subject's lane, or else the only lane that changes these attributes."""
+        """Choose the subject's lane, or else the lane that changes or names these attributes."""
         owners = {_name(own) for own in subjects if isinstance(own, Sort) or _name(own) in known}
         writers = {
             lanes[n] for n in lanes if any(c.path[0] in names for c in events[n - 1].changes)
         }
-        candidates = owners or writers - members
+        candidates = owners or writers - members or known & names
         return candidates.pop() if len(candidates) == 1 else SHARED
 
     texts: dict[Path, list[str]] = {}
@@ -94,7 +94,10 @@ def _facts(path: Path, value: Any, lanes: set[str]) -> Iterator[tuple[Path, str]
             yield from _facts((f"{path[0]}.{name}", *path[1:]), field, lanes)
     elif isinstance(value, set | frozenset):
         for member in ordered(own for own in value if isinstance(own, Sort | str | enum.Enum)):
-            yield from _facts((*path, member), True, lanes)
+            if path[1:]:  # With `votes[node2]`, a reader would take the member for the key.
+                yield (*path, member), f"{_name(member)} in {label}"
+            else:
+                yield from _facts((*path, member), True, lanes)
     elif isinstance(value, Sort) and not path[1:]:
         yield (*path, value), label
     elif isinstance(value, Sort | str | enum.Enum):

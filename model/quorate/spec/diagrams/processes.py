@@ -69,6 +69,17 @@ def lane_of(instance: SpecInstance, step: SpecStep) -> str:
     return shown(identity[0]) if is_member else _called(method.name, identity)
 
 
+def step_name(instance: SpecInstance, step: SpecStep) -> str:
+    """Return the label that a process has reached in a step, or else the name of the action."""
+    if method := _process_of(instance, step):
+        identity = [step.arguments[name] for name, _ in method.parameters]
+        process = Process(SimpleNamespace(**step.state), method.name, identity)
+        label = points_in(process.get(PC))[-1]
+        if is_named(label):
+            return f"{step.action} ends" if label == END else escaped(label)
+    return step.action
+
+
 def progress(
     instance: SpecInstance, before: SpecState, step: SpecStep, *, is_silent: bool
 ) -> list[Change]:

@@ -27,6 +27,7 @@ from quorate.spec.debugger import Debugger, Violation, states_of
 from quorate.spec.diagrams.causes import causes
 from quorate.spec.diagrams.highlights import faults
 from quorate.spec.diagrams.lanes import SHARED, Track, step_lanes, tracks
+from quorate.spec.diagrams.processes import step_name
 from quorate.spec.diagrams.trace import (
     GAP,
     HEAD_FILL,
@@ -69,7 +70,8 @@ def timeline(instance: SpecInstance, story: Story, violation: Violation | None) 
         if names.intersection(map(shown, members)):
             names.update(map(shown, members))
     order = sorted(names, key=lambda lane: (lane == SHARED, natural(lane)))
-    chart = _Chart(story, clock, times, lanes, bars, verdict).block(order)
+    steps = {number: step_name(instance, run.steps[number - 1]) for number in lanes}
+    chart = _Chart(story, clock, times, lanes, steps, bars, verdict).block(order)
     width = max(chart.width, LEAST_WIDTH)
     constants = {a.name: run.initial[a.name] for a in instance.attributes if a.is_constant}
     values = ", ".join(f"{name} = {own}" for name, own in constants.items() if type(own) is int)
@@ -90,15 +92,14 @@ class _Chart:
     clock: str
     times: Sequence[int]
     lanes: Mapping[int, str]
+    step_names: Mapping[int, str]
     tracks: Sequence[Track]
     verdict: str
 
     @cached_property
     def _labels(self) -> dict[int, Block]:
-        steps = self.story.run.steps
-        return {
-            n: _label(f"step {n}", f"{n}. {steps[n - 1].action}", _WIDEST_TEXT) for n in self.lanes
-        }
+        names = self.step_names.items()
+        return {n: _label(f"step {n}", f"{n}. {name}", _WIDEST_TEXT) for n, name in names}
 
     @cached_property
     def _xs(self) -> dict[int, float]:
