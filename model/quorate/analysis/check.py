@@ -26,6 +26,7 @@ from quorate.checker.shared_causes import shared_causes
 from quorate.checker.spec_classes import load_class
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.guards import unneeded_guards
+from quorate.checker.specs.solved_results import free_in
 from quorate.checker.status_only import STATUS_ONLY, status_only
 from quorate.checker.takeovers import Takeover
 from quorate.errors import STANDARD_INPUT, InputError
@@ -195,6 +196,8 @@ def _draw_first(clusters: Sequence[Checked], file: DiagramFile) -> Diagram:
     checked, result = min(candidates, key=lambda pair: (not pair[1].run, pair[1].mark.rank))
     if checked.complete and result.mark is not Mark.FAIL:
         hint = f"to draw another result, add --property {shell_word(result.claim.whole_title)}"
+        if free_in(checked.results):
+            hint = "to draw a race, replace --solve-for with unsafe values for --const"
         return file.omit(f"there is no failure with a counterexample; {hint}")
     subject = result.title
     if clusters[1:]:

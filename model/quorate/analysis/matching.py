@@ -231,6 +231,8 @@ class Claims:
         nearest = min(comparisons, key=lambda comparison: len(comparison.objections))
         covered = (*own, *alike)
         limits = (limit for query in covered for limit in self.limits.get(query.claim, ()))
+        if isinstance(scenario := namesakes[0].claim.scenario, SpecScenario):
+            nearest = replace(nearest, remarks=(*nearest.remarks, *scenario.unmet_condition))
         return Match(nearest, frozenset(map(self._key, covered)), further_conditions(limits))
 
     def searched(self, statement: Statement) -> tuple[Key, PythonModel, str] | str:
@@ -243,6 +245,8 @@ class Claims:
                 model = scenario.model()
                 python = model.python if isinstance(model, SpecModel) else model
                 if isinstance(python, PythonModel) and isinstance(asked, PropertyOf):
+                    if python.example:
+                        return "a search cannot cover all values of the constants"
                     # A release that could not compile the spec always assumed no-errors.
                     older = replace(query, claim=replace(query.claim, provided=NO_ERRORS_NEEDED))
                     accepted = [{*own.assumptions, *python.tried} for own in (query, older)]

@@ -2,24 +2,24 @@
 
 import ast
 import linecache
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
+from types import SimpleNamespace
 from typing import Any
 
 from quorate.errors import InputError
 from quorate.naming import digest
 from quorate.spec.language import Sort, require
-from quorate.text import enumerated
 
 _SYNTAX = (
     *(ast.Expression, ast.BoolOp, ast.boolop, ast.Compare, ast.Lt, ast.LtE, ast.Gt, ast.GtE),
-    *(ast.BinOp, ast.Add, ast.Mult, ast.UnaryOp, ast.USub),
+    *(ast.Eq, ast.BinOp, ast.Add, ast.Mult, ast.UnaryOp, ast.USub),
 )
 
 
 @dataclass(frozen=True)
-class Need:
+class NearMiss:
     """A replayed counterexample for values that just miss the `inequality`."""
 
     inequality: str
@@ -33,18 +33,21 @@ class Need:
 class FreeConstants:
     """In the class `spec`, these `names` have any values that meet the `condition` and `minimums`.
 
-    The fields from `needs` on have what the search for the condition has found out.
+    The fields from `near_misses` on have what the search for the condition has found out.
     """
 
     spec: str
     names: tuple[str, ...]
     condition: str = ""
     minimums: tuple[tuple[str, int], ...] = ()
+    example: tuple[tuple[str, int], ...] = ()
+    """The values with which CPython searches for traces, if the spec cannot be grounded."""
     unselected: Sequence[str] = field(default=(), compare=False)
     """The safety properties that the user has left out."""
-    needs: Sequence[Need] = field(default=(), compare=False)
+    near_misses: Sequence[NearMiss] = field(default=(), compare=False)
     remarks: Sequence[str] = field(default=(), compare=False)
-    racing_actions: frozenset[str] = field(default=frozenset(), compare=False)
+    stopped: str = field(default="", compare=False)
+    """An action of a race that was not seen under the condition, with the size of that race."""
     never_safe: str = field(default="", compare=False)
     """The sentence that no values are safe, if the counterexamples cover all of them."""
     only_sizes: Sequence[str] = field(default=(), compare=False)
@@ -57,23 +60,38 @@ class FreeConstants:
 
     @property
     def clauses(self) -> tuple[str, ...]:
-        """The same in words, as the conditions of a verdict."""
+        """The same in a shorter form, as the conditions of a verdict."""
         clauses = [self.condition] if self.condition else []
         for least in dict.fromkeys(least for _, least in self.minimums):
             names = [name for name, own in self.minimums if own == least]
-            bound = "positive" if least == 1 else f"at least {least}"
-            clauses.append(f"{'each of ' if names[1:] else ''}{enumerated(names)} is {bound}")
+            smallest = f"min({', '.join(names)})" if names[1:] else names[0]
+            clauses.append(f"{smallest} >= {least}")
         return tuple(clauses)
 
+    def is_met_by(self, spec: type, sizes: Mapping[str, int]) -> bool:
+        """Whether the defaults of a spec meet the condition. A missing default may meet it."""
+        defaults = {name: getattr(spec, name, None) for name in self.names}
+        if None in defaults.values():
+            return True
+        sorts = {name: range(size) for name, size in sizes.items()}
+        scope = {**sorts, "self": SimpleNamespace(**defaults)}
+        return bool(eval(_through_self(self, sorts), scope))
+
     def stored(self) -> Mapping[str, Any]:
-        minimums = [[name, least] for name, least in self.minimums]
-        return {"names": [*self.names], "condition": self.condition, "minimums": minimums}
+        return {
+            "names": [*self.names],
+            "condition": self.condition,
+            "minimums": [*map(list, self.minimums)],
+            **({"example": [*map(list, self.example)]} if self.example else {}),
+        }
 
     @classmethod
     def from_stored(cls, spec: str, data: Any) -> "FreeConstants":
         try:
             minimums = tuple((str(name), int(least)) for name, least in data["minimums"])
-            return cls(spec, tuple(map(str, data["names"])), str(data["condition"]), minimums)
+            example = tuple((str(name), int(value)) for name, value in data.get("example", ()))
+            names = tuple(map(str, data["names"]))
+            return cls(spec, names, str(data["condition"]), minimums, example)
         except (KeyError, TypeError, ValueError, OverflowError):
             raise InputError(_DAMAGED) from None
 
@@ -83,18 +101,30 @@ _DAMAGED = "the stored condition does not fit this spec; run quorate check --sol
 
 @lru_cache(maxsize=64)
 def init_method(free: FreeConstants, sorts: tuple[type[Sort], ...]) -> Callable[..., None]:
-    """Return the condition as a method, so that it is compiled and compared like the user's own.
+    """Return the condition as a method, so that it is compiled and compared like the user's own."""
+    scope: dict[str, Any] = {sort.__name__: sort for sort in sorts}
+    expression = _through_self(free, scope)
+    lines = ["def solved_condition(self):\n", f"    require({expression})\n"]
+    file = f"<condition {digest(expression)}>"
+    linecache.cache[file] = (0, None, lines, file)
+    scope["require"] = require
+    exec(compile("".join(lines), file, "exec", dont_inherit=True), scope)
+    method: Callable[..., None] = scope["solved_condition"]
+    return method
+
+
+def _through_self(free: FreeConstants, sorts: Collection[str]) -> str:
+    """Return the condition with `self.` before each constant.
 
     A trace line or a certificate can contain a condition, so anything but arithmetic is refused.
     """
-    scope: dict[str, Any] = {sort.__name__: sort for sort in sorts}
 
     class Reader(ast.NodeTransformer):
         def visit(self, node: ast.AST) -> ast.AST:
             match node:
                 case ast.Name(name) if name in free.names:
                     return ast.Attribute(ast.Name("self"), name)
-                case ast.Call(ast.Name("len"), [ast.Name(sort)], []) if sort in scope:
+                case ast.Call(ast.Name("len"), [ast.Name(sort)], []) if sort in sorts:
                     return node
                 case ast.Constant(int()):
                     return node
@@ -103,13 +133,6 @@ def init_method(free: FreeConstants, sorts: tuple[type[Sort], ...]) -> Callable[
             return self.generic_visit(node)
 
     try:
-        expression = ast.unparse(Reader().visit(ast.parse(free.expression, mode="eval")))
+        return ast.unparse(Reader().visit(ast.parse(free.expression, mode="eval")))
     except (SyntaxError, ValueError, RecursionError, MemoryError):
         raise InputError(_DAMAGED) from None
-    lines = ["def solved_condition(self):\n", f"    require({expression})\n"]
-    file = f"<condition {digest(expression)}>"
-    linecache.cache[file] = (0, None, lines, file)
-    scope["require"] = require
-    exec(compile("".join(lines), file, "exec", dont_inherit=True), scope)
-    method: Callable[..., None] = scope["solved_condition"]
-    return method

@@ -241,7 +241,7 @@ class SpecInstance:
         return clock
 
     def _start(self, name: str) -> Any:
-        if self.free and name in self.free.names:
+        if self.free and name in self.free.names and name not in self.constants:
             return MISSING
         late = self._late.get(name, getattr(self.spec, name, MISSING))
         return self.constants.get(name, late)

@@ -11,6 +11,7 @@ import pytest
 
 import quorate as q
 from quorate.checker.specs import solving
+from quorate.engines.arithmetic import races
 from quorate.spec.free_constants import FreeConstants, init_method
 from tests.cli.running import quorate
 from tests.cli.test_guides import fitted
@@ -62,6 +63,12 @@ def solve(path, names="hold,ttl", **options):
     return report.exit_code, report.clusters[0].safe_if
 
 
+def why_unknown(path, names="hold,ttl", seconds=8):
+    report = q.check(path, solve_for=names.split(","), limits=q.Limits(seconds=seconds))
+    assert (report.exit_code, report.clusters[0].safe_if) == (3, None)
+    return report.results[0].reason
+
+
 RUNS = ("self.now != self.hold", "2 * self.now < self.hold + 3", "self.now < min(self.hold, 4)")
 EXPIRED = ("self.now > self.ttl // 2", "self.now == self.ttl", "self.now >= 3 * self.ttl - 2")
 FIRST, *OTHERS = itertools.product(RUNS, EXPIRED)
@@ -90,7 +97,7 @@ def test_the_condition_agrees_with_running_the_clock(lease, runs, expired):
 def test_a_certificate_is_rechecked_with_its_condition(lease, tmp_path):
     finished = quorate("check", lease(), "--solve-for", "hold,ttl", "--json", "-o", tmp_path / "o")
     [spec] = json.loads(finished.stdout)
-    assert spec["safe_if"] == "hold < ttl and hold >= 1 and ttl >= 1"
+    assert spec["safe_if"] == "hold < ttl and hold >= 1"
     assert [need["constants"] for need in spec["needed"]] == [{"hold": 1, "ttl": 1}]
     assert q.recheck(tmp_path / "o", against=lease()).exit_code == 0
     assert q.recheck(tmp_path / "o", against=lease(), complete=True).exit_code != 0
@@ -103,8 +110,48 @@ def test_a_spec_without_safe_values_fails(lease):
 
 
 @pytest.mark.slow
+def test_the_trace_of_a_spec_without_safe_values_can_be_shown(lease):
+    path = lease(runs="True")
+    report = quorate("check", path, "--solve-for", "hold,ttl", "-v").stdout
+    shown = quorate("show", re.search(r"quorate1:\S+", report)[0], "--claims", path)
+    assert "ttl = 1" in shown.stdout
+    assert "different version" not in shown.stdout
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "runs",
+    ["self.now < 3", *more(["self.now < 3 or self.now > 3", "self.now % 4 != 3"])],
+)
+def test_regions_that_are_too_large_do_not_make_all_values_unsafe(lease, monkeypatch, runs):
+    monkeypatch.setattr(races, "region_of", lambda *_: ())
+    assert solve(lease(runs), "ttl") == (3, None)
+
+
+@pytest.mark.slow
+def test_recheck_says_that_the_spec_does_not_meet_the_condition(lease, tmp_path):
+    path = lease(expired="self.now + 8 >= self.ttl")
+    q.check(path, solve_for=["ttl"], output=tmp_path / "o")
+    assert (
+        "do not meet the condition" in quorate("recheck", tmp_path / "o", "--against", path).stdout
+    )
+
+
+@pytest.mark.slow
+def test_two_bounds_on_one_value_are_written_as_an_equation(lease):
+    assert solve(lease(expired="self.ttl != 4 or not self.holds"), "ttl") == (0, "ttl == 4")
+
+
+@pytest.mark.slow
+def test_a_product_of_free_constants_is_named(lease):
+    path = lease(expired="self.now >= self.ttl * self.hold")
+    report = q.check(path, solve_for=["hold", "ttl"], limits=q.Limits(seconds=2))
+    assert "cannot contain ttl * hold" in " ".join(report.clusters[0].report.scope)
+
+
+@pytest.mark.slow
 def test_a_condition_that_stops_the_protocol_is_unknown(lease):
-    assert solve(lease(expired="self.ttl <= self.hold")) == (3, None)
+    assert "take was not seen to happen" in why_unknown(lease(expired="self.ttl <= self.hold"))
 
 
 @pytest.mark.slow
@@ -117,13 +164,13 @@ def test_a_wrong_condition_from_the_search_is_not_reported(lease, monkeypatch):
 @pytest.mark.slow
 def test_a_condition_that_rests_on_a_constraint_is_unknown(lease):
     constraint = "@q.constraint\ndef early(self): return self.now <= 5"
-    assert solve(lease(runs="True", members=constraint)) == (3, None)
+    assert "beyond the constraint" in why_unknown(lease(runs="True", members=constraint))
 
 
 @pytest.mark.slow
 def test_long_waits_are_replayed(lease):
     report = q.check(lease(), constants={"hold": 500}, solve_for=["ttl"])
-    assert report.clusters[0].safe_if == "ttl > 500 and ttl >= 1"
+    assert report.clusters[0].safe_if == "ttl >= 501"
     assert report.to_json()[0]["needed"][0]["steps"] == 501
     assert "do not meet the condition" in " ".join(report.clusters[0].report.scope)
 
@@ -146,6 +193,7 @@ def test_repeated_heartbeats_do_not_keep_the_search_going(lease):
         "def _limit(self, most=hold): return most",
         "def _limit(self): return Lease.hold",
         "def _limit(self): return type(self).hold",
+        "def _limit(self): alias = Lease; return alias.hold",
     ],
 )
 def test_a_copy_of_the_default_is_refused(lease, member):
@@ -154,14 +202,16 @@ def test_a_copy_of_the_default_is_refused(lease, member):
 
 
 @pytest.mark.slow
-def test_a_global_may_be_the_default_only_if_nothing_else_reads_it(lease):
-    def with_global(path):
-        path.write_text("HOLD = 2\n" + path.read_text().replace("[int] = 2", "[int] = HOLD"))
-        return path
+@pytest.mark.parametrize("default", ["HOLD", *more(["2 * HOLD", "[HOLD][0]"])])
+def test_a_global_that_is_also_in_a_default_is_a_stated_condition(lease, default):
+    def conditions(runs):
+        path = lease(runs)
+        text = path.read_text().replace("[int] = 2", f"[int] = {default}")
+        path.write_text(f"HOLD = 2\n{text}")
+        return q.check(path, solve_for=["hold", "ttl"]).results[0].condition
 
-    assert solve(with_global(lease()))[0] == 0
-    with pytest.raises(q.InputError, match="HOLD would keep its default"):
-        solve(with_global(lease(runs="self.now < HOLD")))
+    assert "HOLD keeps its value" in conditions("self.now < self.hold + HOLD")
+    assert "HOLD" not in conditions("self.now < self.hold")
 
 
 @pytest.mark.parametrize("name", ["now", "holds", "tll", ""])
@@ -219,6 +269,57 @@ def test_a_condition_is_found_for_any_size(tmp_path, file, names, expected):
     report = q.check(path, solve_for=names.split(","))
     assert report.clusters[0].safe_if.split(" and ")[0] == expected
     assert any(result.claim.scenario.is_for_any_size for result in report.results)
+
+
+@pytest.mark.slow
+def test_a_condition_in_the_size_names_the_sizes_that_it_was_proved_for(tmp_path):
+    (tmp_path / "election.py").write_text(ELECTION.replace("(3, q.ANY)", "(1, 3)"))
+    _, condition = solve(tmp_path / "election.py", "quorum")
+    assert condition.endswith("and len(Node) in [1, 3]")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("sizes", ["(2, 3)", *more(["(2, q.ANY)"])])
+def test_a_condition_that_stops_the_protocol_at_a_later_size_is_unknown(tmp_path, sizes):
+    may_change_vote = "is None or sum(self.vote[n] is not None for n in Node) > 2"
+    text = ELECTION.replace("(3, q.ANY)", sizes).replace("is None", may_change_vote)
+    (tmp_path / "election.py").write_text(text)
+    assert "choose with 3 Node was not seen" in why_unknown(tmp_path / "election.py", "quorum", 20)
+
+
+QUORUMS_AS_SETS = """
+import quorate as q
+
+class Replica(q.Sort):
+    sizes = (3, q.ANY)
+
+class Quorums(q.Spec):
+    r: q.Const[int] = 2
+    w: q.Const[int] = 2
+    fresh: set[Replica] = set(Replica)
+    is_stale: bool = False
+
+    @q.action
+    def write(self, quorum: set[Replica]):
+        q.require(len(quorum) >= self.w)
+        self.fresh = set(quorum)
+
+    @q.action
+    def read(self, quorum: set[Replica]):
+        q.require(len(quorum) >= self.r)
+        self.is_stale = not quorum & self.fresh
+
+    @q.always
+    def fresh_reads(self):
+        return not self.is_stale
+"""
+
+
+@pytest.mark.slow
+def test_a_quorum_may_be_a_parameter(tmp_path):
+    (tmp_path / "quorums.py").write_text(QUORUMS_AS_SETS)
+    code, condition = solve(tmp_path / "quorums.py", "r,w")
+    assert (code, condition.split(" and ")[0]) == (0, "r + w > len(Replica)")
 
 
 @pytest.mark.slow

@@ -1,7 +1,5 @@
 """Replaces the specs that `check` has read with ones whose constants meet a safe condition."""
 
-import ast
-import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
@@ -10,23 +8,18 @@ from quorate.checker.claim_files import ClaimFiles
 from quorate.checker.family import Loaded
 from quorate.checker.specs.claims import claim_name
 from quorate.checker.specs.files import Settings, spec_claims, specs_of
-from quorate.checker.specs.model import sliced
 from quorate.checker.specs.solving import solved
-from quorate.errors import InputError, Place
+from quorate.errors import InputError
+from quorate.spec.copied_defaults import refuse_copies
 from quorate.spec.debugger import SAFETY
 from quorate.spec.free_constants import FreeConstants
 from quorate.spec.instance import place_of
 from quorate.spec.language import LIVENESS, Role, Spec
 from quorate.spec.network import CAPACITY
-from quorate.spec.reading import file_text, is_users, parsed
 from quorate.spec.types import IntType
 from quorate.text import enumerated, escaped
 
 _BOUNDS_OF_SEARCH = (CAPACITY, "max_crashes")
-_UNBOUNDED = (
-    "--solve-for cannot search unbounded lists, ints in sets or messages, or mutable records; "
-    "keep each time in a dict with an entry for each node"
-)
 
 
 def with_conditions(
@@ -58,14 +51,12 @@ def with_conditions(
             remedy = f"select {enumerated([*safety], 'or')}" if safety else "add one with @q.always"
             raise InputError(f"--solve-for needs a safety property; {remedy}", place_of(spec))
         methods = [safety.pop(name) for name in dict.fromkeys(selected or safety)]
-        _refuse_copies(spec, names)
-        if (slice_ := sliced(instance)) and slice_.is_whole:
-            raise InputError(_UNBOUNDED, place_of(spec))
+        refuse_copies(spec, names)
         progress(escaped(f"searching for safe values in {spec.__name__}"))
+        free = FreeConstants(spec.__name__, names, unselected=[*safety], remarks=remarks)
+        if instance.with_role(Role.END, *LIVENESS):
+            free = replace(free, remarks=[*remarks, "Liveness and deadlocks were not checked."])
         try:
-            free = FreeConstants(spec.__name__, names, unselected=[*safety], remarks=remarks)
-            if instance.with_role(Role.END, *LIVENESS):
-                free = replace(free, remarks=[*remarks, "Liveness and deadlocks were not checked."])
             settings = solved(spec, config.settings, free, methods, seconds)
         except InputError as error:
             reason = f"without a value for {enumerated(names)}, {error.reason}"
@@ -74,45 +65,6 @@ def with_conditions(
             progress("")
         claims = dict.fromkeys(spec_claims(spec, settings), config.path)
         yield replace(loaded, config=replace(config, loaded=claims, settings=settings))
-
-
-def _refuse_copies(spec: type[Spec], names: Sequence[str]) -> None:
-    """Refuse a read such as `Lease.ttl`, or `ttl` in a class body, which would get the default."""
-    classes = [*filter(is_users, spec.__mro__)]
-    owners = {"cls", "type", "__class__", "super", *(cls.__name__ for cls in classes)}
-    for file in dict.fromkeys(place_of(cls).source for cls in classes):
-        tree = parsed(file, file_text(file))
-        for node in ast.walk(tree):
-            reads: list[ast.expr] = []
-            if isinstance(node, ast.Attribute) and node.attr in names:
-                is_of_class = owners.intersection(re.findall(r"\w+", ast.unparse(node.value)))
-                reads = [node] if is_of_class else []
-            elif isinstance(node, ast.ClassDef) and node.name in owners:
-                evaluated = (s.args if isinstance(s, ast.FunctionDef) else s for s in node.body)
-                used = (n for part in evaluated for n in ast.walk(part) if isinstance(n, ast.Name))
-                reads = [n for n in used if n.id in names and isinstance(n.ctx, ast.Load)]
-                reads += _other_uses_of_defaults(node, tree, names)
-            if reads:
-                reason = (
-                    f"{ast.unparse(reads[0])} would keep its default here under --solve-for; read "
-                    "the constant through self, in a method or in @q.init"
-                )
-                raise InputError(reason, Place(file, reads[0].lineno))
-
-
-def _other_uses_of_defaults(
-    spec: ast.ClassDef, module: ast.Module, names: Sequence[str]
-) -> list[ast.expr]:
-    """Return the further reads of a global such as `TTL` in `ttl: q.Const[int] = TTL`."""
-    defaults = list[ast.expr]()
-    for statement in spec.body:
-        match statement:
-            case ast.AnnAssign(ast.Name(name), _, value) | ast.Assign([ast.Name(name)], value):
-                if name in names and isinstance(value, ast.Name | ast.Attribute):
-                    defaults.append(value)
-    copied = {ast.dump(default) for default in defaults}
-    uses = (node for node in ast.walk(module) if isinstance(node, ast.Name | ast.Attribute))
-    return [use for use in uses if ast.dump(use) in copied and use not in defaults]
 
 
 def _with_constants(

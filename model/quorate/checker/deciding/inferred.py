@@ -11,6 +11,7 @@ from weakref import WeakKeyDictionary
 from quorate.checker.deciding.portfolio import Engines
 from quorate.engines import induction
 from quorate.engines.arithmetic.lemmas import LemmaSearch
+from quorate.engines.arithmetic.slots import Slots
 from quorate.engines.arithmetic.templates import Ingredients
 from quorate.engines.contract import Houdini, Remaining
 from quorate.engines.inference.atoms import constants, formulas, subterms
@@ -24,6 +25,7 @@ from quorate.spec.reading import is_built_in
 from quorate.system import Always, EachStep, Lemma, Property, Proved, System, Unknown
 from quorate.system.first_order.grounding import Grounding, TooLarge
 from quorate.system.first_order.terms import (
+    TRUE,
     FirstOrderSystem,
     Invariant,
     Numbers,
@@ -96,8 +98,12 @@ class LemmaFinder:
             yield proposal
 
     @cached_property
+    def _slots(self) -> Slots:
+        return Slots(self.system)
+
+    @cached_property
     def numbers(self) -> Ingredients:
-        return Ingredients(self.system, self.properties.values())
+        return Ingredients(self._slots.system, map(self._slots.claim, self.properties.values()))
 
     @property
     def needs_arithmetic(self) -> bool:
@@ -105,7 +111,13 @@ class LemmaFinder:
         instance = self.spec.instance if self.spec else None
         if instance and is_built_in(instance.spec):
             return False
-        return bool(instance and instance.free) or self.numbers.are_needed
+        is_sparse = any(symbol.is_sparse for symbol in self.system.variables)
+        if is_sparse and not (instance and (instance.free or instance.clock)):
+            return False  # The ints in its collections are more likely to be terms than times.
+        try:
+            return self.numbers.are_needed or bool(instance and instance.free)
+        except TooLarge:
+            return False
 
     def about_numbers(
         self, claim: Safety, fixed: Sizes, remaining_seconds: Remaining
@@ -116,14 +128,22 @@ class LemmaFinder:
             stated = (claim.formula,) if isinstance(claim, Invariant) else claim.formulas.items()
             search = searches.get(tuple(stated))
             if search and search.latest is not None and search.fixed.items() <= fixed.items():
-                yield search.latest
+                yield self._without_slots(search.latest)
             # The samples of one size also serve a proof for any size.
             if search is None or not fixed.items() <= search.fixed.items():
-                search = LemmaSearch(self.system, self.numbers, claim, fixed)
+                search = LemmaSearch(
+                    self._slots.system, self.numbers, self._slots.claim(claim), fixed
+                )
             search.fixed, search.latest = fixed, None
             searches[tuple(stated)] = search
             kept = remaining_seconds() / 4
-            yield from search.proposals(lambda: remaining_seconds() - kept)
+            yield from map(
+                self._without_slots, search.proposals(lambda: remaining_seconds() - kept)
+            )
+
+    def _without_slots(self, lemmas: Sequence[Term]) -> tuple[Term, ...]:
+        originals = map(self._slots.original_lemma, lemmas)
+        return tuple(lemma for lemma in originals if lemma is not TRUE)
 
     def reducible(self, sizes: Sizes) -> set[str]:
         """The sorts that are studied with fewer members. That is not possible if the system names

@@ -22,6 +22,7 @@ from quorate.errors import InputError, Place
 from quorate.naming import digest
 from quorate.spec.compiler import NotCompiled, Requirement
 from quorate.spec.compiler.slicing import Slice
+from quorate.spec.copied_defaults import shared_globals
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
 from quorate.spec.free_constants import FreeConstants
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
@@ -60,7 +61,7 @@ class Settings:
     free: FreeConstants | None = None
 
     def __bool__(self) -> bool:
-        return bool(self.sizes or self.constants)
+        return bool(self.sizes or self.constants or self.free)
 
     @classmethod
     def parse(cls, sizes: Iterable[str], constants: Iterable[str]) -> "Settings":
@@ -305,6 +306,15 @@ class SpecScenario:
             yield from self._python.tried
         yield from (f"{requirement.text} is not required" for requirement in self.without)
 
+    @property
+    def unmet_condition(self) -> tuple[str, ...]:
+        """A remark if the condition of `--solve-for` excludes the spec's own values."""
+        free = self.instance.free
+        if free is None or self.is_for_any_size or free.is_met_by(self.instance.spec, self.sizes):
+            return ()
+        sizes = f" for {sizes_in_words(self.sizes)}" if "len(" in free.condition else ""
+        return (f"The values in the spec itself do not meet the condition{sizes}.",)
+
     def stored(self) -> Mapping[str, Any]:
         """What trace lines and certificates need to make the scenario again from the file."""
         return {
@@ -447,6 +457,7 @@ def _declared(instance: SpecInstance, free: FreeConstants) -> Iterator[str]:
             yield f"{type_.low} <= {attribute.name} <= {type_.high}"
     if replace(instance, free=None).with_role(Role.INIT):
         yield "init accepts the values"
+    yield from (f"{name} keeps its value" for name in shared_globals(instance.spec, free.names))
 
 
 def _large_sorts(instance: SpecInstance) -> list[str]:

@@ -1,16 +1,20 @@
 """Finds and replays the traces of a spec in which a clock ticks thousands of times."""
 
 from contextlib import suppress
+from dataclasses import replace
 from itertools import islice
 
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.python_model import PythonModel
+from quorate.checker.specs.slotted_model import SlottedModel, needs_slots
 from quorate.engines.arithmetic.races import Race, RaceSearch
 from quorate.engines.arithmetic.steps import GaveUp
 from quorate.engines.contract import Remaining
-from quorate.errors import EvidenceError
+from quorate.errors import EvidenceError, InputError
 from quorate.evidence.replay import first_state, prefixes, replay_refutation
 from quorate.spec.compiler import Reachable
+from quorate.spec.interpreter import SpecError
 from quorate.system import Refuted, Trace
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.grounding import TooLarge
@@ -35,6 +39,18 @@ def refuted_after_waiting(model: SpecModel, method: str, remaining: Remaining) -
             race = search.simplest_race(fo.TRUE, remaining)
             if race and (trace := replayed(model, race)) is not None:
                 return Refuted(trace, ENGINE, shortest=False)
+    return None
+
+
+def refuted_in_slots(python: PythonModel, method: str, remaining: Remaining) -> Refuted | None:
+    """Do the same for a spec that runs in CPython, because its collections contain times."""
+    instance = replace(python.instance, free=None, lists_parameters=False)
+    with suppress(InputError, EvidenceError, SpecError):
+        model = SlottedModel(instance)
+        if needs_slots(instance) and (found := refuted_after_waiting(model, method, remaining)):
+            trace = python.trace_of(model.run(found.trace))
+            python.confirm(trace, method)
+            return replace(found, trace=trace)
     return None
 
 

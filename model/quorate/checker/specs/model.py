@@ -4,7 +4,7 @@ import itertools
 import math
 import re
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 
@@ -28,6 +28,7 @@ from quorate.spec.compiler import (
     compile_spec,
 )
 from quorate.spec.compiler.slicing import Slice, compile_slice
+from quorate.spec.compiler.system import RAISES
 from quorate.spec.debugger import NO_ERRORS, SAFETY, TRIGGER
 from quorate.spec.instance import Method, SpecInstance, place_of, place_of_member
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
@@ -99,14 +100,24 @@ class SpecModel:
             source = spec.system
             for response in spec.properties.values():
                 source = _monitored(source, response) if isinstance(response, Response) else source
-        members = self.instance.members.items()
-        names = {sort.__name__: [member.name for member in every] for sort, every in members}
         try:
             return ground(
-                source, names, terms, symmetric=not spec.names_members, adders=self.adders
+                source, self._members, terms, symmetric=not spec.names_members, adders=self.adders
             )
         except TooLarge as error:
             raise InputError(str(error), self._place(error.symbol)) from None
+
+    @property
+    def sizes(self) -> dict[str, int]:
+        return {sort: len(members) for sort, members in self._members.items()}
+
+    @property
+    def _members(self) -> dict[str, list[str]]:
+        members = self.instance.members.items()
+        return {sort.__name__: [member.name for member in every] for sort, every in members}
+
+    def _decoded(self, values: State, symbols: Sequence[fo.Symbol]) -> fo.Interpretation:
+        return self.grounding.decode(values, symbols)
 
     def _place(self, symbol: fo.Symbol | None) -> Place:
         """The location of the symbol's attribute or method, or else that of the spec class."""
@@ -196,14 +207,16 @@ class SpecModel:
         """Convert a trace to the spec's own Python values."""
         if is_python_trace(trace.initial):
             return self.python.run(trace)
-        spec, decode = self.compiled, self.grounding.decode
+        spec, decode = self.compiled, self._decoded
         parameters = {action.name: action.parameters for action in self.grounding.source.actions}
         initial, *states = (spec.decode(decode(s, spec.system.variables)) for s in trace.states)
         steps: list[SpecStep] = []
-        for step, before, after in zip(trace.steps, [initial, *states], states, strict=False):
-            inputs = decode(step.inputs, parameters[step.action])
-            steps.append(SpecStep(step.action, spec.decode_arguments(step.action, inputs), after))
-            if step.action in spec.choosing:
+        sources = zip(trace.states, [initial, *states], strict=True)
+        for step, (source, before), after in zip(trace.steps, sources, states, strict=False):
+            inputs = decode({**source, **step.inputs}, parameters[step.action])
+            action = step.action.removesuffix(RAISES)
+            steps.append(SpecStep(action, spec.decode_arguments(action, inputs), after))
+            if action in spec.choosing:
                 may_fail = len(steps) == len(trace) and self._has_failed(trace)
                 steps[-1] = self._with_picks(steps[-1], before, may_fail=may_fail)
         return SpecRun(initial, tuple(steps), trace.loop_start)

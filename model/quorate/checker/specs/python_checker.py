@@ -143,7 +143,7 @@ class PythonChecker:
         if self._search is None or self._refusal or self._has_failure():
             return False
         lacks_ints = self._search.at_edge or self.model.instance.sampled_for(None)
-        return bool(lacks_ints or self._left_for_walks())
+        return bool(lacks_ints or self.model.example or self._left_for_walks())
 
     def _left_for_walks(self) -> list[str]:
         """Return the undecided names that a finite trace can show."""
@@ -173,7 +173,8 @@ class PythonChecker:
 
     def finished(self, name: str) -> Search | None:
         """Return the search if it has covered every state without refuting this property."""
-        search = None if self._refusal or name not in self._wanted else self._search
+        is_partial = self._refusal or self.model.example or name not in self._wanted
+        search = None if is_partial else self._search
         return search if search and search.rules_out(name) else None
 
     @property
@@ -185,7 +186,7 @@ class PythonChecker:
         if search.at_capacity:
             return True
         # A symbolic proof also covers the ints that the search does not try.
-        is_partial = self.model.is_compiled and self.model.tried
+        is_partial = self.model.example or (self.model.is_compiled and self.model.tried)
         return False if search.is_complete and not is_partial else None
 
     @property
@@ -283,6 +284,8 @@ class PythonChecker:
             return Refuted(trace, ENGINE, shortest=is_shortest and not self.model.tried)
         if not search.rules_out(name):
             return Unknown(self._why_open(search), ENGINE)
+        if example := self.model.example:
+            return Unknown(f"no search can try all values of {enumerated([*example])}", ENGINE)
         if sampled := self.model.instance.sampled_for(None if name == NO_ERRORS else name):
             reason = (
                 f"no search can try every int in the parameters of {sampled.name}; loop over a "

@@ -56,7 +56,13 @@ class PythonModel:
 
     @cached_property
     def instance(self) -> SpecInstance:
-        return replace(self.source, lists_parameters=True)
+        constants = {**self.source.constants, **self.example}
+        return replace(self.source, constants=constants, lists_parameters=True)
+
+    @property
+    def example(self) -> dict[str, int]:
+        """The values that stand in for free constants. A search with them proves nothing."""
+        return dict(self.source.free.example) if self.source.free else {}
 
     @property
     def tried(self) -> list[str]:
@@ -142,6 +148,15 @@ class PythonModel:
             steps.append(Step(method.name, inputs, {}))
             state = after
         return Trace({_START: found.start}, tuple(steps), found.loop_start)
+
+    def trace_of(self, run: SpecRun) -> Trace:
+        """Convert a run to the kind of trace that can be replayed without a system of its size."""
+        actions = {action.name: action for action in self.instance.actions}
+        steps = tuple((actions[step.action], step.arguments) for step in run.steps)
+        for start, state in enumerate(Interpreter(self.instance).initial_states()):
+            if state == run.initial:
+                return self.trace(Found(start, steps))
+        raise EvidenceError("the trace does not begin in an initial state")
 
     def run(self, trace: Trace) -> SpecRun:
         """Replays the trace with plain calls. Raises `EvidenceError` if it is not a valid run."""

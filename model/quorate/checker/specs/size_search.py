@@ -18,13 +18,12 @@ from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.translations import Withdrawn
 from quorate.engines import bmc, random_walks
-from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError, Place
 from quorate.spec.debugger import NO_ERRORS
-from quorate.spec.interpreter import Interpreter, SpecError, SpecRun
+from quorate.spec.interpreter import Interpreter, SpecError
 from quorate.spec.order.watching import separate_doubts
 from quorate.spec.types import UnsupportedType
-from quorate.system import Always, EachStep, Refuted, Trace
+from quorate.system import Always, EachStep, Refuted
 from quorate.system.cpu_time import countdown
 
 _LARGER_SIZES = range(7, 17)
@@ -167,7 +166,7 @@ class SizeSearch:
                 search, system, claim, 4 * max(row), remaining
             )
             if isinstance(found, Refuted):
-                trace = _python_trace(python, model.run_before_error(found.trace))
+                trace = python.trace_of(model.run_before_error(found.trace))
                 python.confirm(trace, method)
                 return replace(found, trace=trace)
             self._solved_rows.add((method, row))
@@ -201,13 +200,3 @@ def _has_few_starts(python: PythonModel, most: int, remaining: _Clock) -> bool:
         starts = enumerate(Interpreter(python.instance).initial_states())
         return all(number < most and remaining() > 0 for number, _ in starts)
     return True
-
-
-def _python_trace(python: PythonModel, run: SpecRun) -> Trace:
-    """Convert a run to the kind of trace that can be replayed without a system of its size."""
-    actions = {action.name: action for action in python.instance.actions}
-    steps = tuple((actions[step.action], step.arguments) for step in run.steps)
-    for start, state in enumerate(Interpreter(python.instance).initial_states()):
-        if state == run.initial:
-            return python.trace(Found(start, steps))
-    raise EvidenceError("the trace does not begin in an initial state")

@@ -6,7 +6,6 @@ from typing import Any
 
 from quorate.checker.query import ProofFound
 from quorate.checker.results import MODEL, MORE_TIME, Result
-from quorate.checker.specs.claims import PropertyOf
 from quorate.checker.specs.files import SpecScenario, sizes_in_words
 from quorate.spec.free_constants import FreeConstants
 from quorate.system import Unknown
@@ -36,13 +35,14 @@ def without_bad_conditions(results: Sequence[Result]) -> Sequence[Result]:
             f"{candidate} may only move the counterexamples beyond {enumerated([*bounds])}; remove "
             "constraints and length limits, and give a network its capacity"
         )
-    elif lost := [*dict.fromkeys(_lost(results, free))]:
+    elif lost := free.stopped or next(_unreached(results), ""):
         reason = (
-            f"{candidate} may be safe only because it stops "
-            f"the protocol, since {enumerated(lost)} was not seen to happen under it"
+            f"{candidate} may be safe only because it stops the protocol, since {lost} was not "
+            "seen to happen under it"
         )
     else:
-        return results
+        # The search may have missed a race, and then no lemma could exclude the failing step.
+        return [replace(result, induction=None) for result in results]
     unknown = Unknown(reason, MODEL)
     return [
         replace(r, answer=unknown, certificate={}, induction=None) if r.is_promised else r
@@ -50,13 +50,11 @@ def without_bad_conditions(results: Sequence[Result]) -> Sequence[Result]:
     ]
 
 
-def _lost(results: Sequence[Result], free: FreeConstants) -> Iterator[str]:
-    """Yield each `sometimes` that is unreachable, and each action of a race that is not seen."""
-    for result in (r for r in results if r.claim.is_sometimes and r.trace is None):
-        asked = result.claim.make_property
-        assert isinstance(asked, PropertyOf)
-        if result.is_promised or asked.method in free.racing_actions:
-            yield asked.method
+def _unreached(results: Sequence[Result]) -> Iterator[str]:
+    """Yield each of the spec's `sometimes` methods for which no trace was found."""
+    for result in results:
+        if result.is_promised and result.claim.is_sometimes and result.trace is None:
+            yield result.claim.name
 
 
 def is_solved(results: Sequence[Result]) -> bool:
@@ -70,17 +68,25 @@ def solution_remarks(results: Sequence[Result]) -> Iterator[str]:
     if free.never_safe and any(result.as_expected is False for result in results):
         yield free.never_safe
     elif is_solved(results):
-        for need in free.needs:
-            subject = "This" if need.inequality == free.condition else need.inequality
-            values = [f"{name}={value}" for name, value in need.constants.items()]
-            sizes = f" for {sizes_in_words(need.sizes)}" if need.sizes else ""
+        for miss in free.near_misses:
+            subject = "This" if miss.inequality == free.condition else miss.inequality
+            values = [f"{name}={value}" for name, value in miss.constants.items()]
+            sizes = f" for {sizes_in_words(miss.sizes)}" if miss.sizes else ""
             yield (
-                f"{subject} is needed: with {enumerated(values)}, {need.violated} is violated "
-                f"after {number_of(need.steps, 'step')}{sizes}."
+                f"{subject} is needed: with {enumerated(values)}, {miss.violated} is violated "
+                f"after {number_of(miss.steps, 'step')}{sizes}."
             )
-    elif free.condition and any(r.is_promised and r.answer.engine != MODEL for r in results):
-        yield f"The best candidate, {free.condition}, was not proved for every property and size."
+    elif any(r.is_promised and r.answer.engine != MODEL for r in results):
+        found = f"The best candidate, {free.condition}, was not proved"
+        yield (
+            f"{found if free.condition else 'No unsafe values were found'}. A longer "
+            "--timeout may find more races. If check cannot prove the spec's own values either, "
+            "add lemmas that hold for all values."
+        )
     yield from free.remarks
+    scenarios = (result.claim.scenario for result in results if not free.never_safe)
+    specs = (scenario for scenario in scenarios if isinstance(scenario, SpecScenario))
+    yield from {remark: None for scenario in specs for remark in scenario.unmet_condition}
 
 
 def solution_json(results: Sequence[Result]) -> dict[str, Any]:
@@ -91,5 +97,5 @@ def solution_json(results: Sequence[Result]) -> dict[str, Any]:
     return {
         "spec": free.spec,
         "safe_if": " and ".join([free.expression, *free.only_sizes]) if is_proved else None,
-        "needed": [*map(asdict, free.needs)] if is_proved else [],
+        "needed": [*map(asdict, free.near_misses)] if is_proved else [],
     }

@@ -4,7 +4,7 @@ Nothing here is trusted. The condition becomes part of the spec's `init`, and th
 then checked like any others.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import count, product
@@ -13,17 +13,23 @@ from quorate.checker.deciding.any_size import AnySizeProver
 from quorate.checker.deciding.inferred import LemmaFinder, Safety
 from quorate.checker.specs.claims import claim_name
 from quorate.checker.specs.files import Settings, SpecScenario, sizes_in_words
-from quorate.checker.specs.long_waits import replayed
-from quorate.checker.specs.model import SpecModel, compiled
-from quorate.engines.arithmetic.conditions import condition_text, extrapolated, simplified
+from quorate.checker.specs.long_waits import refuted_after_waiting, replayed
+from quorate.checker.specs.slotted_model import needs_slots, race_model
+from quorate.engines.arithmetic.conditions import (
+    condition_text,
+    extrapolated,
+    is_covered,
+    simplified,
+)
 from quorate.engines.arithmetic.races import Race, RaceSearch, outside
 from quorate.engines.arithmetic.regions import Region
+from quorate.engines.arithmetic.slots import SLOT
 from quorate.engines.arithmetic.steps import GaveUp
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import formulas, subterms
 from quorate.errors import InputError
 from quorate.spec.debugger import NO_ERRORS
-from quorate.spec.free_constants import FreeConstants, Need
+from quorate.spec.free_constants import FreeConstants, NearMiss
 from quorate.spec.instance import MISSING, SpecInstance, place_of
 from quorate.spec.language import ANY, Spec
 from quorate.spec.types import IntType
@@ -32,11 +38,11 @@ from quorate.system.cpu_time import countdown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Scope, value_at
 from quorate.system.first_order.grounding import TooLarge
-from quorate.system.first_order.linear import Linear
+from quorate.system.first_order.linear import Linear, is_number
 from quorate.text import enumerated
 
 _FAR_BELOW_ZERO = -(10**9)
-_ONLY_LISTED = "No condition could be proved for all sizes at once."
+_ONLY_LISTED = "No condition was proved for any size, so only the listed sizes were tried."
 _HEAD_START = 3
 """The listed sizes are searched this many steps deeper than a size that stands for the others."""
 _USUAL_DEPTH, _SHORTEST_TURN = 8, 1.0
@@ -73,7 +79,7 @@ def _minimums(spec: type[Spec], settings: Settings) -> tuple[tuple[str, int], ..
 
 def _search_of(instance: SpecInstance, methods: Sequence[str]) -> RaceSearch:
     assert instance.free is not None
-    spec = compiled(instance, ())
+    spec = race_model(instance).compiled
     properties = {
         n: p for n, p in spec.properties.items() if n in methods and isinstance(p, Safety)
     }
@@ -81,7 +87,7 @@ def _search_of(instance: SpecInstance, methods: Sequence[str]) -> RaceSearch:
     properties |= {NO_ERRORS: spec.errors.invariant} if spec.errors else {}
     symbols = {symbol.name: symbol for symbol in system.variables}
     constants = [symbols[name]() for name in instance.free.names]
-    return RaceSearch(system, properties, SpecScenario(instance).sizes, constants)
+    return RaceSearch(system, properties, race_model(instance).sizes, constants)
 
 
 class _Solver:
@@ -97,6 +103,9 @@ class _Solver:
         counted = _counted_sorts(general) if len(instances) > 1 else []
         self._lengths = {sort.name: fo.sum_(sort, lambda _: fo.number(1)) for sort in counted}
         """The sizes that the condition may mention."""
+        only_listed = [sort for sort in self._lengths if general.sizes[sort] is not ANY]
+        remarks = [*free.remarks, *dict.fromkeys(_nonlinear(instances[0]))]
+        self._free = replace(free, remarks=remarks, only_sizes=self._with_listed_sizes(only_listed))
         searched = {str(instance.sizes): instance for instance in self._listed}
         for sort in (sort for sort, size in general.sizes.items() if size is ANY):
             for size in (2, 3, 4) if sort in self._lengths else (3,):
@@ -112,12 +121,16 @@ class _Solver:
         with suppress(GaveUp):
             self._search(countdown(seconds / 2))
         if hopeless := self._without_safe_values():
-            return self._never_safe(hopeless)
+            return self._never_safe(hopeless, countdown(seconds / 2))
         regions = self._simplified(countdown(seconds / 8))
         if not self._is_general(regions, countdown(seconds / 4)):
             self._keep_listed_sizes()
             regions = self._simplified(countdown(seconds / 8))
-        return replace(self._settings, free=self._explained(regions, countdown(seconds / 8)))
+        free = self._explained(regions, countdown(seconds / 8))
+        free = replace(free, minimums=self._needed_minimums(regions))
+        example = self._example(next(iter(self._searches)), outside(regions))
+        stopped = self._stopped_action(free, countdown(seconds / 4))
+        return replace(self._settings, free=replace(free, example=example, stopped=stopped))
 
     def _search(self, remaining: Remaining) -> None:
         """Search ever deeper, in turns with the attempt to prove that the other values are safe."""
@@ -151,24 +164,49 @@ class _Solver:
             return hopeless[:1] if self._lengths else [s for s in self._searches if s.unsafe]
         return []
 
-    def _never_safe(self, searches: Sequence[RaceSearch]) -> Settings:
+    def _never_safe(self, searches: Sequence[RaceSearch], remaining: Remaining) -> Settings:
         """Return the settings under which the check shows a counterexample."""
-        free, last = self._free, searches[-1]
-        if all(self._replayed(own, race, "") for own in searches for race in own.unsafe.values()):
-            sizes = " and ".join(sizes_in_words(search.sizes) for search in searches)
-            sentence = f"No values of {enumerated(free.names)} are safe"
-            sentence += f" for {sizes}{' at once' if searches[1:] else ''}" if sizes else ""
-            sentence += f", if {enumerated(free.clauses)}" if free.clauses else ""
-            if others := [name for name in self._valueless if name not in free.names]:
-                sentence += f", unless you limit {enumerated(others)} or solve for that too"
-            free = replace(free, never_safe=f"{sentence}.")
-            return replace(self._settings, sizes=last.sizes, free=free)
-        return replace(self._settings, free=free)
+        last = searches[-1]
+        in_a_region = fo.not_(outside(last.unsafe))
+        free = replace(self._free, example=self._example(last, in_a_region))
+        if not self._leave_no_values(searches, remaining):
+            return replace(self._settings, free=free)
+        sizes = " and ".join(sizes_in_words(self._sizes(search)) for search in searches)
+        sentence = f"No values of {enumerated(free.names)} are safe"
+        sentence += f" for {sizes}{' at once' if searches[1:] else ''}" if sizes else ""
+        sentence += f", if {enumerated(free.clauses)}" if free.clauses else ""
+        if others := [name for name in self._valueless if name not in free.names]:
+            sentence += f", unless you limit {enumerated(others)} or solve for that too"
+        free = replace(free, never_safe=f"{sentence}.")
+        return replace(self._settings, sizes=self._sizes(last), free=free)
+
+    def _leave_no_values(self, searches: Sequence[RaceSearch], remaining: Remaining) -> bool:
+        """Replay each race, and have z3 confirm that the races cover all values."""
+        races = ((search, race) for search in searches for race in search.unsafe.values())
+        listed = (search for search, own in self._searches.items() if own in self._listed)
+        with suppress(GaveUp):
+            return all(self._replayed(search, race, "") for search, race in races) and not all(
+                search.has_values_besides(searches, remaining) for search in listed
+            )
+        return False
+
+    def _example(self, search: RaceSearch, condition: fo.Term) -> tuple[tuple[str, int], ...]:
+        """Return small values that meet the condition, if CPython has to search for the traces."""
+        if not needs_slots(self._searches[search]):
+            return ()
+        start = search.small_start(condition)
+        return tuple(self._constants_in(start).items())
+
+    def _constants_in(self, state: fo.Interpretation) -> dict[str, int]:
+        return {s.name: value_at(state, s, ()) for s in state if s.name in self._valueless}
 
     @property
     def _valueless(self) -> list[str]:
         constants = (a for a in self._listed[0].attributes if a.is_constant and a.start is MISSING)
         return [constant.name for constant in constants if isinstance(constant.type, IntType)]
+
+    def _sizes(self, search: RaceSearch) -> Mapping[str, int]:
+        return SpecScenario(self._searches[search]).sizes
 
     def _regions(self) -> list[Region]:
         regions = [*self._limits]
@@ -196,7 +234,7 @@ class _Solver:
         """Whether some lemmas show that the small instances are safe at every depth."""
         scenario = self._scenario(regions)
         goals = [(scenario.first_order_model(), name) for name in self._methods]
-        if compiled(scenario.instance, ()).errors:
+        if race_model(scenario.instance).compiled.errors:
             goals.append((scenario.ungrounded_model, NO_ERRORS))
         for model, name in goals:
             finder = LemmaFinder(model.first_order, model.properties, model.spec)
@@ -213,14 +251,18 @@ class _Solver:
         proofs = (prover.prove(prover.model.properties[name]) for name in self._methods)
         return not any(isinstance(proof, Unknown) for proof in proofs)
 
+    def _listed_sizes(self, sort: str) -> list[int]:
+        return [SpecScenario(instance).sizes[sort] for instance in self._listed]
+
+    def _with_listed_sizes(self, sorts: Iterable[str]) -> list[str]:
+        return [f"len({sort}) in {self._listed_sizes(sort)}" for sort in sorts]
+
     def _keep_listed_sizes(self) -> None:
         listed = self._listed
         self._searches = {s: own for s, own in self._searches.items() if own in listed}
-        sizes = {
-            sort: [SpecScenario(own).sizes[sort] for own in listed] for sort in listed[0].sizes
-        }
+        sizes = {sort: self._listed_sizes(sort) for sort in listed[0].sizes}
         self._settings = replace(self._settings, sizes=sizes)
-        only_sizes = [f"len({sort}) in {numbers}" for sort, numbers in sizes.items()]
+        only_sizes = self._with_listed_sizes(sizes)
         remarks = [*self._free.remarks, _ONLY_LISTED]
         self._free = replace(self._free, remarks=remarks, only_sizes=only_sizes)
         if len(listed) == 1:
@@ -229,56 +271,94 @@ class _Solver:
 
     def _explained(self, regions: Sequence[Region], remaining: Remaining) -> FreeConstants:
         """Return the condition, with a counterexample just outside each of its inequalities."""
-        races = [(search, race) for search in self._searches for race in search.unsafe.values()]
-        needs, remarks = list[Need](), [*self._free.remarks]
+        misses, remarks = list[NearMiss](), [*self._free.remarks]
         for region in regions:
             others = outside(other for other in regions if other != region)
             only_here = fo.and_(others, *(side.formula for side in region))
             text = condition_text([region], self._names)
             edges = [(-side).formula for side in region]
             places = [fo.and_(only_here, edge) for edge in (fo.and_(*edges), *edges, fo.TRUE)]
-            if need := self._need(text, [*dict.fromkeys(places)], remaining):
-                needs.append(need)
+            if miss := self._near_miss(text, [*dict.fromkeys(places)], remaining):
+                misses.append(miss)
             else:
                 remarks.append(f"{text} may be stricter than necessary.")
-        remarks += self._about_defaults(regions)
-        actions = {action.name for _, race in races for action, _ in race.calls}
-        return replace(
-            self._free,
-            condition=condition_text(regions, self._names),
-            needs=needs,
-            remarks=remarks,
-            racing_actions=frozenset({*actions, *(race.last_action for _, race in races)}),
-        )
+        condition = condition_text(regions, self._names)
+        return replace(self._free, condition=condition, near_misses=misses, remarks=remarks)
 
-    def _about_defaults(self, regions: Sequence[Region]) -> Iterator[str]:
-        search = next(iter(self._searches))
-        defaults = {term: getattr(self._spec, term.data.name, None) for term in search.constants}
-        equations = [fo.equal(term, fo.number(n)) for term, n in defaults.items() if n is not None]
-        if not search.allows(fo.and_(outside(regions), *equations)):
-            yield "The values in the spec itself do not meet the condition."
+    def _needed_minimums(self, regions: Sequence[Region]) -> tuple[tuple[str, int], ...]:
+        """Leave out each assumed minimum that the condition implies, at any size."""
+        terms = {name: term for term, name in self._names.items()}
+        too_small = {
+            (name, least): (Linear({terms[name]: 1}, 1 - least),)
+            for name, least in self._free.minimums
+        }
+        for minimum, region in [*too_small.items()]:
+            others = (other for other in too_small.values() if other != region)
+            if is_covered(region, [*regions, *others]):
+                del too_small[minimum]
+        return tuple(too_small)
 
-    def _need(self, text: str, places: Sequence[fo.Term], remaining: Remaining) -> Need | None:
+    def _stopped_action(self, free: FreeConstants, remaining: Remaining) -> str:
+        """Return an action of a race that the condition seems to prevent at the race's size."""
+        for search, instance in self._searches.items():
+            model, seen = race_model(replace(instance, free=free)), set[str]()
+            racing = [name for race in search.unsafe.values() for name in race.actions]
+            # A trace to the last action usually contains the others.
+            for name in (name for name in reversed(racing) if name not in seen):
+                if (reached := refuted_after_waiting(model, name, remaining)) is None:
+                    sizes = sizes_in_words(self._sizes(search))
+                    return f"{name} with {sizes}" if sizes else name
+                seen.update(step.action for step in reached.trace.steps)
+        return ""
+
+    def _near_miss(
+        self, text: str, places: Sequence[fo.Term], remaining: Remaining
+    ) -> NearMiss | None:
         with suppress(GaveUp):
             for place, search in product(places, self._searches):
                 race = search.simplest_race(place, remaining)
-                if race and (need := self._replayed(search, race, text)):
-                    return need
+                if race and (miss := self._replayed(search, race, text)):
+                    return miss
         return None
 
-    def _replayed(self, search: RaceSearch, race: Race, inequality: str) -> Need | None:
-        model = SpecModel(self._searches[search], errors=race.violated == NO_ERRORS)
+    def _replayed(self, search: RaceSearch, race: Race, inequality: str) -> NearMiss | None:
+        model = race_model(self._searches[search], errors=race.violated == NO_ERRORS)
         if (trace := replayed(model, race)) is None:
             return None
-        values = {
-            s.name: value_at(race.start, s, ()) for s in race.start if s.name in self._valueless
-        }
-        return Need(inequality, values, search.sizes, claim_name(race.violated), len(trace))
+        values = self._constants_in(race.start)
+        return NearMiss(
+            inequality, values, self._sizes(search), claim_name(race.violated), len(trace)
+        )
 
 
 def _counted_sorts(instance: SpecInstance) -> list[fo.Members]:
-    """Return the sorts whose members the actions or `init` count."""
-    system = compiled(instance, ()).system
-    sums = (term for term in subterms([system.initial, *formulas(system)]) if term.op is fo.Op.SUM)
+    """Return the sorts whose members are counted or weighed in a comparison with a constant."""
+    assert instance.free is not None
+    system = race_model(instance).compiled.system
+    comparisons = [
+        term
+        for term in subterms([system.initial, *formulas(system)])
+        if term.op in (fo.Op.LESS, fo.Op.EQUAL)
+        and any(symbol.name in instance.free.names for symbol in term.symbols)
+    ]
+    stored = [value for action in system.actions for value in action.updates.values()]
+    numbers = (value for value in stored if is_number(value.domain))
+    sums = (term for term in subterms([*comparisons, *numbers]) if term.op is fo.Op.SUM)
     counted = {total.arguments[0].domain for total in sums}
-    return [sort for sort in system.sorts if sort in counted]
+    return [sort for sort in system.sorts if sort in counted and sort != SLOT]
+
+
+def _nonlinear(instance: SpecInstance) -> Iterator[str]:
+    """Yield a remark for each product of two free constants."""
+    assert instance.free is not None
+    for term in subterms(formulas(race_model(instance).compiled.system)):
+        if term.op in (fo.Op.MULTIPLY, fo.Op.DIVIDE):
+            sides = [
+                {s.name for s in side.symbols} & {*instance.free.names} for side in term.arguments
+            ]
+            if all(sides):
+                one, other = map(min, sides)
+                yield (
+                    f"A condition is linear, so it cannot contain {one} {term.op.value} {other}. "
+                    "Leave one of these constants out of --solve-for."
+                )

@@ -23,6 +23,7 @@ from quorate.checker.specs.explicit_batch import (
     without_deadlock,
 )
 from quorate.checker.specs.files import SpecScenario
+from quorate.checker.specs.long_waits import refuted_in_slots
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.translations import Withdrawn
 from quorate.engines.spec_search.search import ENGINE
@@ -54,20 +55,36 @@ class UngroundedBatch:
         scenario, search, proof = self.scenario, self.search, None
         if (recalled := self._from_hints(query)) and not recalled.is_undecided:
             return recalled
-        if self._seems_endless(_BEFORE_INVARIANTS):
+        if is_endless := self._seems_endless(_BEFORE_INVARIANTS):
             if not (result := search.result(query)).is_undecided:
                 return result
+            if race := self._after_waiting(query, search.seconds / 20):
+                return race
             proof = recalled or self._first_proof(query)
             if proof and not proof.is_undecided:
                 return proof
-            if query.expectation is Expectation.OPEN:  # A warning is not worth the whole search.
-                return proof if proof and query.claim.is_warning else result
+        if race := self._after_waiting(query, search.seconds / 4):
+            return race
+        if is_endless and query.expectation is Expectation.OPEN:
+            # A warning is not worth the whole search.
+            return proof if proof and query.claim.is_warning else result
         result = search.searched_up_to(query, search.seconds, walks=True)
         if not (is_open(result) and search.python.has_run_out):
             return result
         if proof is None or scenario.general_model:
             proof = self._by_invariants(query, scenario.ungrounded_model, search.seconds / 4)
         return self._combined(result, proof) if proof else result
+
+    def _after_waiting(self, query: Query, seconds: float) -> Result | None:
+        """Search with many ticks at a time, unless a brief search finds the shortest trace."""
+        search = self.search
+        if not self.scenario.instance.clock or query.claim.is_warning:
+            return None
+        if not (found := search.searched_up_to(query, min(1.0, seconds / 2))).is_undecided:
+            return found
+        search.begins()
+        refuted = refuted_in_slots(search.python.model, method_of(query), countdown(seconds))
+        return Result(query, refuted, 0.0, {}) if refuted else None
 
     def _from_hints(self, query: Query) -> Result | None:
         """Search only briefly if an earlier run has left invariants, which are checked again."""

@@ -1,5 +1,6 @@
 """Turns the unsafe regions of a search into the condition that a person would write."""
 
+from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from itertools import product
 from operator import mul
@@ -57,6 +58,18 @@ def extrapolated(earlier: Sequence[Region], later: Sequence[Region]) -> list[Reg
     pairs = product([r for r in earlier if r not in later], [r for r in later if r not in earlier])
     shared = (tuple(side for side in new if side in old) for old, new in pairs)
     return [*filter(None, shared)]
+
+
+def is_covered(region: Region, others: Sequence[Region]) -> bool:
+    """Whether all values in the region are in one of the others, whatever the spec requires."""
+    unknowns = defaultdict[Term, Any](z3.FreshInt)
+
+    def contains(sides: Region) -> Any:
+        return z3.And([side.value(unknowns.__getitem__) <= 0 for side in sides])
+
+    solver = z3.SimpleSolver()
+    solver.add(contains(region), *(z3.Not(contains(other)) for other in others))
+    return bool(solver.check() == z3.unsat)
 
 
 def _widened(region: Region, safe: Term, example: Example) -> Region:
@@ -117,14 +130,22 @@ def _decoded(model: Any, unknowns: Sequence[Term], factors: Sequence[Any], const
 
 def condition_text(regions: Sequence[Region], names: Mapping[Term, str]) -> str:
     """Return a Python expression for the values outside the regions."""
+    required = [region[0].opposite for region in regions if len(region) == 1]
     clauses = []
     for region in regions:
-        clause = " or ".join(_inequality_text(side.opposite, names) for side in region)
-        clauses.append(f"({clause})" if len(region) > 1 else clause)
-    return " and ".join(clauses)
+        inequalities = [side.opposite for side in region]
+        if len(region) == 1 and -inequalities[0] in required:
+            first = min(inequalities[0], -inequalities[0], key=required.index)
+            clauses.append(_comparison_text(first, names, is_equation=True))
+        else:
+            clause = " or ".join(_comparison_text(each, names) for each in inequalities)
+            clauses.append(f"({clause})" if len(region) > 1 else clause)
+    return " and ".join(dict.fromkeys(clauses))
 
 
-def _inequality_text(inequality: Linear, names: Mapping[Term, str]) -> str:
+def _comparison_text(
+    inequality: Linear, names: Mapping[Term, str], *, is_equation: bool = False
+) -> str:
     """Write the side with more of the constants first, as in `r + w > len(Node)`."""
 
     def text(side: Linear) -> str:
@@ -135,9 +156,10 @@ def _inequality_text(inequality: Linear, names: Mapping[Term, str]) -> str:
     def constants(side: Linear) -> int:
         return sum(term.op is Op.APPLY for term in side.factors)
 
-    is_strict = inequality.constant > 0
+    is_bound = len(inequality.factors) == 1
+    is_strict = inequality.constant > 0 and not (is_bound or is_equation)
     smaller, larger = (inequality - is_strict).sides
-    or_equal = "" if is_strict else "="
+    less, greater = ("==", "==") if is_equation else ("<", ">") if is_strict else ("<=", ">=")
     if constants(larger) > constants(smaller):
-        return f"{text(larger)} >{or_equal} {text(smaller)}"
-    return f"{text(smaller)} <{or_equal} {text(larger)}"
+        return f"{text(larger)} {greater} {text(smaller)}"
+    return f"{text(smaller)} {less} {text(larger)}"

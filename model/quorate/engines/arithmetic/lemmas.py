@@ -14,6 +14,7 @@ from typing import Any, TypeAlias
 
 import z3
 
+from quorate.engines.arithmetic.slots import SLOT
 from quorate.engines.arithmetic.steps import GaveUp, Steps, model_of, scope_of
 from quorate.engines.arithmetic.templates import MOST_PREMISES, Candidates, Ingredients
 from quorate.engines.contract import Remaining
@@ -99,6 +100,8 @@ class LemmaSearch:
     def _begin(self) -> None:
         first = [fo.fresh(sort) for sort in self._system.sorts]
         groups = [first, *([*first, fo.fresh(sort)] for sort in self._system.sorts)]
+        if SLOT in self._system.sorts and first[1:]:
+            groups.append([*first, *map(fo.fresh, self._system.sorts)])  # Two messages.
         self._candidates = [Candidates(self._ingredients, g, self._lengths[0]) for g in groups]
         self._lemmas = [*self._given, *(lemma.formula for lemma in self._system.lemmas)]
         self._instances: dict[tuple[int, ...], _Instance] = {}

@@ -1,7 +1,7 @@
 """A bounded search for counterexamples in a system whose constants have no values yet."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from itertools import repeat
 from typing import Any
 
@@ -12,7 +12,7 @@ from quorate.engines.arithmetic.regions import Call, Region, region_of
 from quorate.engines.arithmetic.steps import Steps, model_of, scope_of
 from quorate.engines.contract import Remaining
 from quorate.system import Formula
-from quorate.system.cpu_time import solved
+from quorate.system.cpu_time import countdown, solved
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Scope, value_at
 from quorate.system.first_order.terms import Interpretation, Term
@@ -20,6 +20,7 @@ from quorate.system.first_order.translation import within
 
 _BRIEFLY = 5.0
 _SMALL_BOUNDS = (1, 2, 3, 5, 10, 100, 10_000)
+_NO_WAIT = fo.Transition("no wait", (), fo.TRUE, {})
 
 
 @dataclass(frozen=True)
@@ -31,6 +32,12 @@ class Race:
     violated: str
     last_action: str
     """The action that violates a property of steps."""
+    depth: int
+    model: Any = field(repr=False)
+
+    @property
+    def actions(self) -> list[str]:
+        return [*filter(None, [*(action.name for action, _ in self.calls[:-1]), self.last_action])]
 
     @property
     def steps(self) -> Iterator[tuple[str, Interpretation]]:
@@ -55,6 +62,9 @@ class RaceSearch:
     ) -> None:
         self._system, self.sizes, self.constants = system, sizes, constants
         self._actions = [*map(accelerated, system.actions)]
+        waits = [action for action in self._actions if REPETITIONS in action.parameters]
+        self._round = [self._actions, [_NO_WAIT, *waits]] if waits else [self._actions]
+        """The choices for one more depth. A wait is free, so all timings of a race come at once."""
         self._tests: list[fo.Transition] = []
         self._tested: dict[str, tuple[str, str]] = {}
         for name, claim in properties.items():
@@ -63,7 +73,9 @@ class RaceSearch:
             else:
                 for action in (each for each in system.actions if each.name in claim.formulas):
                     self._add_test(name, action, claim.formulas[action.name])
-        self._steps = Steps(replace(system, actions=(*self._actions, *self._tests)), sizes)
+        self._steps = Steps(
+            replace(system, actions=(*self._actions, _NO_WAIT, *self._tests)), sizes
+        )
         self._starts = z3.SimpleSolver()
         self._starts.add(self._steps.initial())
         self._path: list[Formula] = []
@@ -88,9 +100,10 @@ class RaceSearch:
     def deepen(self, known: Iterable[Region], remaining: Remaining) -> None:
         """Search one step deeper, for all values outside the regions that are `known` to fail."""
         steps, depth, solver = self._steps, len(self._solvers), z3.SimpleSolver()
-        solver.add(steps.initial(), *self._path, steps.step(self._tests, depth))
+        solver.add(steps.initial(), *self._path, steps.step(self._tests, len(self._path)))
         self._solvers.append(solver)
-        self._path.append(steps.step(self._actions, depth))
+        for actions in self._round:
+            self._path.append(steps.step(actions, len(self._path)))
         condition = outside(known)
         while race := self._race(depth, remaining, steps.holds(condition)):
             region = region_of(self._system, self.sizes, race.start, race.calls, self.constants)
@@ -100,32 +113,92 @@ class RaceSearch:
     def simplest_race(self, condition: Term, remaining: Remaining) -> Race | None:
         """Return a counterexample under the condition, with small constants and few ticks."""
         steps = self._steps
-        for depth in sorted({len(race.calls) - 1 for race in self.unsafe.values()}):
+        for depth in sorted({race.depth for race in self.unsafe.values()}):
             assumed = [steps.holds(condition)]
             if (race := self._race(depth, remaining, *assumed)) is None:
                 continue
-            numbers = [(constant, 0) for constant in self.constants]
-            if any(REPETITIONS in action.parameters for action in self._actions):
-                numbers += ((REPETITIONS(), step) for step in range(depth))
-            for number, step in numbers:
-                for bound in _SMALL_BOUNDS:
-                    wish = steps.holds(within(number, fo.Numbers(-bound, bound)), step)
-                    if smaller := self._race(depth, remaining, *assumed, wish):
-                        race, assumed = smaller, [*assumed, wish]
+            for wishes in self._simplifications(depth):
+                for wish in wishes:
+                    if simpler := self._race(depth, remaining, *assumed, wish):
+                        race, assumed = simpler, [*assumed, wish]
                         break
             return race
         return None
+
+    def _simplifications(self, depth: int) -> Iterator[Iterable[Formula]]:
+        """Yield ever weaker bounds for each constant, and then for the length of each step."""
+        steps = self._steps
+        for constant in self.constants:
+            yield map(steps.holds, _small(constant))
+        for step, actions in enumerate(self._round * depth if self._round[1:] else []):
+            skipped = [steps.takes(_NO_WAIT, step)] if _NO_WAIT in actions else []
+            yield [*skipped, *(steps.holds(bound, step) for bound in _small(REPETITIONS()))]
+
+    def small_start(self, condition: Term) -> Interpretation:
+        """Return an initial state that meets the condition and has small constants, if possible."""
+        wishes = [condition, *(wish for constant in self.constants for wish in _small(constant))]
+        assumed = fo.TRUE
+        for wish in wishes:
+            if self.allows(fo.and_(assumed, wish)):
+                assumed = fo.and_(assumed, wish)
+        model = model_of(self._starts, countdown(_BRIEFLY), self._steps.holds(assumed))
+        return {} if model is None else self._steps.state(model, 0)
+
+    def has_values_besides(self, searches: Sequence["RaceSearch"], remaining: Remaining) -> bool:
+        """Whether some initial values allow none of the races. This check ignores the regions."""
+        solver = z3.Solver()
+        solver.add(self._steps.initial())
+        for search in searches:
+            solver.add(*(z3.Not(happens) for happens in search._exact_races(remaining)))
+        return model_of(solver, remaining) is not None
+
+    def _exact_races(self, remaining: Remaining) -> Iterator[Formula]:
+        """Yield for each race the formula that its steps are possible, with any other numbers."""
+        constants = self._steps.terms_of(constant.data for constant in self.constants)
+        inexact = [action for action in self._actions if not self._is_exact(action, remaining)]
+        for race in self.unsafe.values():
+            steps = [*self._solvers[race.depth].assertions()]
+            for step, action in enumerate(self._taken(race.model, race.depth)):
+                if action in inexact:
+                    steps.append(self._steps.holds(fo.equal(REPETITIONS(), fo.number(1)), step))
+            chosen = [name() for name in race.model if not any(map(name().eq, constants))]
+            choices = [(term, race.model[term]) for term in chosen if not z3.is_int(term)]
+            happens = z3.simplify(z3.substitute(z3.And(steps), *choices))
+            numbers = [*filter(z3.is_int, chosen)]
+            yield z3.Exists(numbers, happens) if numbers else happens
+
+    def _is_exact(self, action: fo.Transition, remaining: Remaining) -> bool:
+        """Whether the guard of a repeated action implies that it holds for each repetition."""
+        if REPETITIONS not in action.parameters:
+            return True
+        fewer = {REPETITIONS: fo.add(REPETITIONS(), fo.number(-1))}
+        is_repeated = fo.less(fo.number(1), REPETITIONS())
+        skips = fo.and_(is_repeated, action.guard, fo.not_(fo.substituted(action.guard, {}, fewer)))
+        solver = z3.SimpleSolver()
+        solver.add(self._steps.well_typed(), self._steps.holds(skips))
+        return model_of(solver, remaining) is None
 
     def _race(self, depth: int, remaining: Remaining, *assumed: Formula) -> Race | None:
         steps, model = self._steps, model_of(self._solvers[depth], remaining, *assumed)
         if model is None:
             return None
-        calls = list[Call]()
-        for step, actions in enumerate([*[self._actions] * depth, self._tests]):
-            action = next(each for each in actions if z3.is_true(model[steps.takes(each, step)]))
-            calls.append((action, steps.values(model, action.parameters, step)))
-        return Race(steps.state(model, 0), calls, *self._tested[action.name])
+        calls = [
+            (action, steps.values(model, action.parameters, step))
+            for step, action in enumerate(self._taken(model, depth))
+            if action is not _NO_WAIT
+        ]
+        test, _ = calls[-1]
+        return Race(steps.state(model, 0), calls, *self._tested[test.name], depth, model)
+
+    def _taken(self, model: Any, depth: int) -> Iterator[fo.Transition]:
+        for step, actions in enumerate([*self._round * depth, self._tests]):
+            yield next(each for each in actions if z3.is_true(model[self._steps.takes(each, step)]))
 
 
 def outside(regions: Iterable[Region]) -> Term:
     return fo.and_(*(fo.or_(*(side.opposite.formula for side in region)) for region in regions))
+
+
+def _small(number: Term) -> Iterator[Term]:
+    """Yield ever weaker bounds on a number."""
+    return (within(number, fo.Numbers(-bound, bound)) for bound in _SMALL_BOUNDS)

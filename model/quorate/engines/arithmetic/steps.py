@@ -76,6 +76,9 @@ class Steps:
             effects.append(z3.Implies(self.takes(action, depth), effect))
         return self._at(And(*effects, Or(*(self.takes(a, depth) for a in actions))), depth)
 
+    def terms_of(self, symbols: Iterable[fo.Symbol]) -> list[Any]:
+        return [variable.term for s in symbols for variable in self._grounding.variables(s)]
+
     def values(self, model: Any, symbols: Iterable[fo.Symbol], depth: int) -> fo.Interpretation:
         symbols, copies = [*symbols], self._copies(depth)
         values = {

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
 from itertools import combinations, combinations_with_replacement, product
 
+from quorate.engines.arithmetic.slots import NUMBER, SLOT
 from quorate.engines.inference.atoms import formulas, formulas_of, subterms
 from quorate.engines.inference.instance import is_wide
 from quorate.system.first_order import terms as fo
@@ -34,22 +35,23 @@ class Ingredients:
         self, system: fo.FirstOrderSystem, properties: Iterable[fo.Invariant | fo.StepInvariant]
     ) -> None:
         self._system, self._properties = system, formulas_of(properties)
-        self._changing = {symbol for action in system.actions for symbol in action.updates}
+        changing = {symbol for action in system.actions for symbol in action.updates}
+        self._constants = frozenset(system.variables) - changing
         self._cells = [symbol(*map(fo.fresh, symbol.arguments)) for symbol in system.variables]
         numbers = (cell for cell in self._cells if is_number(cell.domain))
-        self.numbers = [as_number(cell) for cell in numbers if self.varies(cell)]
+        self.numbers = [as_number(n) for n in numbers if self.varies(n) and not _counts_copies(n)]
 
     def varies(self, term: Term) -> bool:
-        return bool(term.free) or not self._changing.isdisjoint(term.symbols)
+        return bool(term.free) or not term.symbols <= self._constants
 
     @cached_property
     def are_needed(self) -> bool:
         """Whether the numbers matter in a way that the few values of ordinary inference miss."""
         wide = {symbol for symbol in self._system.variables if is_wide(symbol.result)}
-        if not wide or any(symbol.is_sparse for symbol in self._system.variables):
+        if not wide:
             return False
         has_timers = len(self.numbers) > 1 and bool(self.durations)
-        return has_timers or not wide <= self._changing
+        return has_timers or not wide.isdisjoint(self._constants)
 
     @cached_property
     def flags(self) -> list[Term]:
@@ -73,7 +75,10 @@ class Ingredients:
             if term.op in (Op.LESS, Op.EQUAL) and is_number(term.arguments[0].domain):
                 for left, right in product(*map(self._cases, term.arguments)):
                     found += [left - right, right - left][: 1 if term.op is Op.LESS else 2]
-        return [each for each in dict.fromkeys(found) if each.factors]
+        if SLOT in self._system.sorts:
+            found.append(Linear({NUMBER(fo.fresh(SLOT)): 1, NUMBER(fo.fresh(SLOT)): -1}))
+        useful = (each for each in found if each.factors and not _counts_copies(each.term))
+        return [*dict.fromkeys(useful)]
 
     @cached_property
     def durations(self) -> list[Linear]:
@@ -147,6 +152,12 @@ class Ingredients:
             rows = product(*(options(variable.domain) for variable in free))
             found += (fo.substituted(term, dict(zip(free, row, strict=True))) for row in rows)
         return [term for term in dict.fromkeys(found) if term.symbols]
+
+
+def _counts_copies(term: Term) -> bool:
+    """Whether the term reads a small number in a slot, such as how often a message is in flight."""
+    numbers = (symbol for symbol in term.symbols if is_number(symbol.result))
+    return any(SLOT in symbol.arguments and not is_wide(symbol.result) for symbol in numbers)
 
 
 class Candidates:

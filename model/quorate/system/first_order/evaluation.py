@@ -158,14 +158,14 @@ def successor(
     window: Window = None,
 ) -> Interpretation | None:
     """The state after the action; None if its guard is false."""
-    before = {**state, **arguments}
-    if not evaluate(action.guard, before, sizes, window=window):
+    before = Scope(Evaluation({**state, **arguments}, sizes, window), {})
+    if not before[action.guard]:
         return None
 
     def table(symbol: Symbol, update: Term) -> Iterator[tuple[tuple[Scalar, ...], Scalar]]:
         for row in rows(symbol, sizes, window):
             keys = dict(zip(symbol.parameters, row, strict=True))
-            value = evaluate(update, before, sizes, keys, window)
+            value = Scope(before.evaluation, keys, before)[update]
             if is_listed(symbol, value):
                 yield row, value
 

@@ -1,0 +1,226 @@
+"""Keeps the ints of sets and dicts in a few slots, so that timestamped messages can be grounded.
+
+`sent: set[int]` is a relation over all integers. Here it becomes a relation over the sort `SLOT`,
+and `NUMBER` says which integer each slot stands for. A step that needs more slots than there are
+cannot happen, so the result only suggests traces and lemmas for the original system.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import TypeVar
+
+from quorate.engines.inference.atoms import conjuncts, subterms
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.grounding import TooLarge
+from quorate.system.first_order.terms import Interpretation, Op, Scalar, Symbol, Term
+
+SLOT = fo.Members("slot for a number")
+NUMBER = Symbol("number in a slot", (SLOT,), fo.Numbers())
+
+_Claim = TypeVar("_Claim", bound=fo.Invariant | fo.StepInvariant)
+
+
+class Slots:
+    """Translates a system and its claims. Raises `TooLarge` for what does not fit into slots."""
+
+    def __init__(self, source: fo.FirstOrderSystem) -> None:
+        self._tables = {s: _over_slots(s) for s in source.variables if s.is_sparse}
+        self._originals = {table: symbol for symbol, table in self._tables.items()}
+        actions = source.actions if self._tables else ()
+        self._steps = {action.name: _Step(self._tables, action) for action in actions}
+        self.system = self._with_slots(source) if self._tables else source
+
+    def _with_slots(self, source: fo.FirstOrderSystem) -> fo.FirstOrderSystem:
+        one, other = fo.fresh(SLOT), fo.fresh(SLOT)
+        is_shared = fo.equal(NUMBER(one), NUMBER(other))
+        are_distinct = fo.closed(fo.implies(is_shared, fo.equal(one, other)))
+        return replace(
+            source,
+            sorts=(*source.sorts, SLOT),
+            variables=(*(self._tables.get(symbol, symbol) for symbol in source.variables), NUMBER),
+            initial=fo.and_(_translated(source.initial, self._tables, {}), are_distinct),
+            actions=tuple(step.action() for step in self._steps.values()),
+            lemmas=(fo.Invariant("slots differ", are_distinct), *map(self.claim, source.lemmas)),
+        )
+
+    def claim(self, claim: _Claim) -> _Claim:
+        if not self._tables:
+            return claim
+        if isinstance(claim, fo.Invariant):
+            return replace(claim, formula=_translated(claim.formula, self._tables, {}))
+        formulas = {name: self._steps[name].translated(own) for name, own in claim.formulas.items()}
+        return replace(claim, formulas=formulas)
+
+    def original_lemma(self, lemma: Term) -> Term:
+        """Say of all integers what the lemma says of all slots."""
+        if not self._tables:
+            return lemma
+        if lemma.op is Op.VARIABLE and lemma.domain == SLOT:
+            return fo.variable(f"number in {lemma.data}", fo.Numbers())
+        parts = tuple(map(self.original_lemma, lemma.arguments))
+        if lemma.op is Op.APPLY and lemma.data == NUMBER:
+            return parts[0]
+        if lemma.op is Op.APPLY:
+            return self._originals.get(lemma.data, lemma.data)(*parts)
+        return fo.rebuilt(lemma, parts)
+
+    def original_values(self, values: Interpretation) -> Interpretation:
+        """Replace each slot with its number, in a state or in the arguments of an action."""
+
+        def number(domain: fo.Domain, value: Scalar) -> Scalar:
+            return values[NUMBER][value,] if domain == SLOT else value
+
+        originals = dict(self._originals)
+        for step in self._steps.values():
+            originals |= {step.slots[key]: key.data for key in step.stored_parameters}
+        return {
+            originals.get(symbol, symbol): {
+                tuple(map(number, symbol.arguments, row)): number(symbol.result, value)
+                for row, value in table.items()
+            }
+            for symbol, table in values.items()
+        }
+
+
+class _Step:
+    """An action with a further parameter for the slot of each number that it stores or looks up."""
+
+    def __init__(self, tables: Mapping[Symbol, Symbol], action: fo.Transition) -> None:
+        self._tables, self._source = tables, action
+        keys = dict.fromkeys(_keys_of(action))
+        self.slots = {
+            key: Symbol(f"{action.name} slot {n}", (), SLOT) for n, key in enumerate(keys)
+        }
+        self.stored_parameters = [
+            key
+            for key in _keys_in(conjuncts(action.guard))
+            if key in keys and key.op is Op.APPLY and key.data in action.parameters
+        ]
+        """The parameters that must be in a collection, so that their slots can replace them."""
+        self._new_numbers = {
+            slot(): self._with_old_numbers(key)
+            for key, slot in self.slots.items()
+            if key not in self.stored_parameters
+        }
+        [own] = NUMBER.parameters
+        self._numbers_after = NUMBER(own)
+        for slot, number in self._new_numbers.items():
+            self._numbers_after = fo.if_(fo.equal(own, slot), number, self._numbers_after)
+
+    def _with_old_numbers(self, term: Term) -> Term:
+        slots = {key: slot() for key, slot in self.slots.items()}
+        numbers = {key.data: NUMBER(slots[key]) for key in self.stored_parameters}
+        return fo.substituted(_translated(term, self._tables, slots), {}, numbers)
+
+    def translated(self, term: Term) -> Term:
+        """Only empty slots get new numbers, so these also serve for reading the old state."""
+        return fo.substituted(self._with_old_numbers(term), {}, {NUMBER: self._numbers_after})
+
+    def action(self) -> fo.Transition:
+        source = self._source
+        updates = {NUMBER: self._numbers_after} if self._new_numbers else {}
+        for symbol, value in source.updates.items():
+            table = self._tables.get(symbol, symbol)
+            columns = zip(symbol.parameters, table.parameters, strict=True)
+            numbers = {old: NUMBER(new) for old, new in columns if new.domain == SLOT}
+            updates[table] = self.translated(fo.substituted(value, numbers))
+        replaced = {key.data for key in self.stored_parameters}
+        kept = (symbol for symbol in source.parameters if symbol not in replaced)
+        guard = fo.and_(self.translated(source.guard), *self._room_for_new_numbers())
+        parameters = (*kept, *self.slots.values())
+        return replace(source, parameters=parameters, guard=guard, updates=updates)
+
+    def _room_for_new_numbers(self) -> Iterator[Term]:
+        """Require that each number gets the slot that has it already, or else an empty slot."""
+        [own], other = NUMBER.parameters, fo.fresh(SLOT)
+        for slot, number in self._new_numbers.items():
+            has_number = fo.equal(fo.substituted(self._numbers_after, {own: other}), number)
+            yield fo.closed(fo.equal(has_number, fo.equal(other, slot)))
+            yield fo.or_(fo.equal(NUMBER(slot), number), _is_empty(slot, self._tables.values()))
+
+
+def _unsupported(symbol: Symbol) -> TooLarge:
+    return TooLarge(
+        "the times in this collection cannot be searched; give each list a q.Length, store no "
+        "optional int in a set, and let a step store the same times for all nodes",
+        symbol,
+    )
+
+
+def _over_slots(symbol: Symbol) -> Symbol:
+    if any(fo.is_infinite(domain) and domain != fo.Numbers() for domain in symbol.arguments):
+        raise _unsupported(symbol)
+    domains = (SLOT if fo.is_infinite(domain) else domain for domain in symbol.arguments)
+    return Symbol(symbol.name, tuple(domains), symbol.result)
+
+
+def _keys_in(terms: Iterable[Term]) -> Iterator[Term]:
+    """Yield the ints to which these terms apply a sparse symbol."""
+    for term in terms:
+        if term.op is Op.APPLY and term.data.is_sparse:
+            columns = zip(term.arguments, term.data.arguments, strict=True)
+            yield from (key for key, domain in columns if fo.is_infinite(domain))
+
+
+def _keys_of(action: fo.Transition) -> Iterator[Term]:
+    looked_up = _keys_in(subterms([action.guard, *action.updates.values()]))
+    yield from (key for key in looked_up if not key.free)
+    for symbol, value in action.updates.items():
+        columns = {column for column in symbol.parameters if fo.is_infinite(column.domain)}
+        for term in subterms([value] if columns else []):
+            if term.op is Op.EQUAL and not columns.isdisjoint(term.arguments):
+                stored = [side for side in term.arguments if side not in columns]
+                if any(key.free for key in stored):
+                    raise _unsupported(symbol)
+                yield from stored
+
+
+def _is_empty(slot: Term, tables: Iterable[Symbol]) -> Term:
+    defaults = []
+    for table in tables:
+        for place in (n for n, domain in enumerate(table.arguments) if domain == SLOT):
+            row = [*map(fo.fresh, table.arguments)]
+            row[place] = slot
+            defaults.append(fo.closed(fo.equal(table(*row), fo.default(table.result))))
+    return fo.and_(*defaults)
+
+
+def _translated(root: Term, tables: Mapping[Symbol, Symbol], slots: Mapping[Term, Term]) -> Term:
+    """Return the term over the `tables`, given the `slots` of some numbers."""
+    known: dict[Term, Term] = {}
+
+    def slot_of(number: Term) -> Term | None:
+        is_of_slot = number.op is Op.APPLY and number.data == NUMBER
+        return number.arguments[0] if is_of_slot else slots.get(number)
+
+    def lookup(term: Term) -> Term:
+        table, row, searched = tables[term.data], list[Term](), dict[Term, Term]()
+        for key, domain in zip(term.arguments, table.arguments, strict=True):
+            row.append((slot_of(key) or fo.fresh(SLOT)) if domain == SLOT else visit(key))
+            if domain == SLOT and not slot_of(key):
+                searched[row[-1]] = visit(key)
+        if searched and table.result != fo.Truth():
+            raise _unsupported(term.data)
+        found = table(*row)
+        for slot, number in searched.items():
+            found = fo.bind(Op.EXISTS, slot, fo.and_(fo.equal(NUMBER(slot), number), found))
+        return found
+
+    def rewritten(term: Term) -> Term:
+        if term.op is Op.APPLY and term.data in tables:
+            return lookup(term)
+        if term.op in fo.BINDERS and term.arguments[0].domain == fo.Numbers():
+            (bound, body), slot = term.arguments, fo.fresh(SLOT)
+            return fo.bind(term.op, slot, visit(fo.substituted(body, {bound: NUMBER(slot)})))
+        if term.op is Op.EQUAL:
+            left, right = map(slot_of, term.arguments)
+            if left and right:
+                return fo.equal(left, right)
+        return fo.rebuilt(term, tuple(map(visit, term.arguments)))
+
+    def visit(term: Term) -> Term:
+        if term not in known:
+            known[term] = rewritten(term)
+        return known[term]
+
+    return visit(root)
