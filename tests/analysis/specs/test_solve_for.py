@@ -105,8 +105,9 @@ def test_a_certificate_is_rechecked_with_its_condition(lease, tmp_path):
 
 
 @pytest.mark.slow
-def test_a_spec_without_safe_values_fails(lease):
-    assert solve(lease(runs="True")) == (1, None)
+@pytest.mark.parametrize("member", ["", "@q.action\ndef skip(self): self.now += 12 // self.ttl"])
+def test_a_spec_without_safe_values_fails(lease, member):
+    assert solve(lease(runs="True", members=member)) == (1, None)
 
 
 @pytest.mark.slow

@@ -140,3 +140,52 @@ def test_a_complete_search_with_example_values_is_no_proof(lease, monkeypatch):
 def test_an_unbounded_list_is_refused_with_a_remedy(lease):
     with pytest.raises(q.InputError, match=r"lease.py:\d+.*give each list a q.Length"):
         q.check(lease("list"), solve_for=["ttl"])
+
+
+BEATS = """
+import quorate as q
+
+class Beats(q.Spec):
+    ttl: q.Const[int] = 5
+    now: q.Clock = 0
+    beats: set[int] = {{0}}
+
+    @q.action
+    def tick(self):
+        q.require(any(self.now < beat + 3 for beat in self.beats))
+        self.now += 1
+
+    @q.action
+    def beat(self):
+        {beat}
+
+    @q.always
+    def is_fresh(self):
+        return {is_fresh}
+
+    @q.sometimes
+    def is_late(self):
+        return self.now == 3
+"""
+RENEWS, IS_FRESH = "self.beats = {self.now}", "any(self.now < b + self.ttl for b in self.beats)"
+
+
+@pytest.mark.parametrize(
+    ("beat", "is_fresh"),
+    [
+        (RENEWS, IS_FRESH),
+        (f"assert {IS_FRESH}; {RENEWS}", "True"),
+        *more([(RENEWS, "self.now < max(self.beats) + self.ttl")]),
+    ],
+)
+def test_a_set_may_start_with_a_time(tmp_path, beat, is_fresh):
+    (tmp_path / "beats.py").write_text(BEATS.format(beat=beat, is_fresh=is_fresh))
+    report = q.check(tmp_path / "beats.py", solve_for=["ttl"], limits=q.Limits(seconds=16))
+    assert report.clusters[0].safe_if == "ttl >= 4"
+
+
+def test_numbers_without_a_slot_are_refused(tmp_path):
+    shifts = "self.beats = {beat + 1 for beat in self.beats}"
+    (tmp_path / "beats.py").write_text(BEATS.format(beat=shifts, is_fresh=IS_FRESH))
+    with pytest.raises(q.InputError, match="cannot be searched"):
+        q.check(tmp_path / "beats.py", solve_for=["ttl"])

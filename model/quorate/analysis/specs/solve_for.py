@@ -8,12 +8,14 @@ from quorate.checker.claim_files import ClaimFiles
 from quorate.checker.family import Loaded
 from quorate.checker.specs.claims import claim_name
 from quorate.checker.specs.files import Settings, spec_claims, specs_of
+from quorate.checker.specs.model import sliced
 from quorate.checker.specs.solving import solved
 from quorate.errors import InputError
+from quorate.spec.compiler.blockers import blockers
 from quorate.spec.copied_defaults import refuse_copies
 from quorate.spec.debugger import SAFETY
 from quorate.spec.free_constants import FreeConstants
-from quorate.spec.instance import place_of
+from quorate.spec.instance import SpecInstance, place_of
 from quorate.spec.language import LIVENESS, Role, Spec
 from quorate.spec.network import CAPACITY
 from quorate.spec.types import IntType
@@ -52,6 +54,7 @@ def with_conditions(
             raise InputError(f"--solve-for needs a safety property; {remedy}", place_of(spec))
         methods = [safety.pop(name) for name in dict.fromkeys(selected or safety)]
         refuse_copies(spec, names)
+        _refuse_uncompiled(instance)
         progress(escaped(f"searching for safe values in {spec.__name__}"))
         free = FreeConstants(spec.__name__, names, unselected=[*safety], remarks=remarks)
         if instance.with_role(Role.END, *LIVENESS):
@@ -65,6 +68,12 @@ def with_conditions(
             progress("")
         claims = dict.fromkeys(spec_claims(spec, settings), config.path)
         yield replace(loaded, config=replace(config, loaded=claims, settings=settings))
+
+
+def _refuse_uncompiled(instance: SpecInstance) -> None:
+    if (slice_ := sliced(instance)) and not slice_.is_whole:
+        cause, *_ = blockers(slice_)
+        raise InputError(f"--solve-for cannot compile the spec: {cause.reason}", cause.place)
 
 
 def _with_constants(

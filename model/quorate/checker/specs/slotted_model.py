@@ -8,7 +8,7 @@ from quorate.checker.deciding.inferred import Safety
 from quorate.checker.specs.model import SpecModel, sliced
 from quorate.engines.arithmetic.slots import NUMBER, SLOT, Slots
 from quorate.errors import InputError
-from quorate.spec.compiler import CompiledSpec
+from quorate.spec.compiler import CompiledSpec, Property, Reachable
 from quorate.spec.instance import SpecInstance
 from quorate.system import State
 from quorate.system.first_order import terms as fo
@@ -47,15 +47,18 @@ class SlottedModel(SpecModel):
         spec = self._source
         try:
             system, claim = self._slots.system, self._slots.claim
-            safety = {
-                name: claim(p) for name, p in spec.properties.items() if isinstance(p, Safety)
-            }
+            properties = dict[str, Property]()
+            for name, own in spec.properties.items():
+                if isinstance(own, Safety):
+                    properties[name] = claim(own)
+                elif isinstance(own, Reachable):
+                    properties[name] = replace(own, formula=self._slots.formula(own.formula))
             errors = spec.errors and replace(
                 spec.errors, system=system, invariant=claim(spec.errors.invariant)
             )
         except TooLarge as error:
             raise InputError(str(error), self._place(error.symbol)) from None
-        return replace(spec, system=system, properties=safety, errors=errors)
+        return replace(spec, system=system, properties=properties, errors=errors)
 
     @property
     def _members(self) -> dict[str, list[str]]:

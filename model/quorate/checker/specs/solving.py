@@ -28,6 +28,7 @@ from quorate.engines.arithmetic.steps import GaveUp
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import formulas, subterms
 from quorate.errors import InputError
+from quorate.spec.compiler.system import RAISES
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.free_constants import FreeConstants, NearMiss
 from quorate.spec.instance import MISSING, SpecInstance, place_of
@@ -128,7 +129,7 @@ class _Solver:
             regions = self._simplified(countdown(seconds / 8))
         free = self._explained(regions, countdown(seconds / 8))
         free = replace(free, minimums=self._needed_minimums(regions))
-        example = self._example(next(iter(self._searches)), outside(regions))
+        example = self._example(next(iter(self._searches)), outside(regions), self._has_defaults)
         stopped = self._stopped_action(free, countdown(seconds / 4))
         return replace(self._settings, free=replace(free, example=example, stopped=stopped))
 
@@ -190,12 +191,17 @@ class _Solver:
             )
         return False
 
-    def _example(self, search: RaceSearch, condition: fo.Term) -> tuple[tuple[str, int], ...]:
-        """Return small values that meet the condition, if CPython has to search for the traces."""
+    def _example(self, search: RaceSearch, *wishes: fo.Term) -> tuple[tuple[str, int], ...]:
+        """Return small values that meet the wishes, if CPython has to search for the traces."""
         if not needs_slots(self._searches[search]):
             return ()
-        start = search.small_start(condition)
+        start = search.small_start(*wishes)
         return tuple(self._constants_in(start).items())
+
+    @property
+    def _has_defaults(self) -> fo.Term:
+        defaults = {term: getattr(self._spec, name, None) for term, name in self._names.items()}
+        return fo.and_(*(fo.equal(t, fo.number(n)) for t, n in defaults.items() if n is not None))
 
     def _constants_in(self, state: fo.Interpretation) -> dict[str, int]:
         return {s.name: value_at(state, s, ()) for s in state if s.name in self._valueless}
@@ -302,7 +308,11 @@ class _Solver:
         """Return an action of a race that the condition seems to prevent at the race's size."""
         for search, instance in self._searches.items():
             model, seen = race_model(replace(instance, free=free)), set[str]()
-            racing = [name for race in search.unsafe.values() for name in race.actions]
+            racing = [
+                name.removesuffix(RAISES)
+                for race in search.unsafe.values()
+                for name in race.actions
+            ]
             # A trace to the last action usually contains the others.
             for name in (name for name in reversed(racing) if name not in seen):
                 if (reached := refuted_after_waiting(model, name, remaining)) is None:

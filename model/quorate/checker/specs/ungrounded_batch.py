@@ -78,7 +78,8 @@ class UngroundedBatch:
     def _after_waiting(self, query: Query, seconds: float) -> Result | None:
         """Search with many ticks at a time, unless a brief search finds the shortest trace."""
         search = self.search
-        if not self.scenario.instance.clock or query.claim.is_warning:
+        instance = self.scenario.instance
+        if not (instance.clock or instance.free) or query.claim.is_warning:
             return None
         if not (found := search.searched_up_to(query, min(1.0, seconds / 2))).is_undecided:
             return found

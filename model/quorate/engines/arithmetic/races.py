@@ -134,9 +134,9 @@ class RaceSearch:
             skipped = [steps.takes(_NO_WAIT, step)] if _NO_WAIT in actions else []
             yield [*skipped, *(steps.holds(bound, step) for bound in _small(REPETITIONS()))]
 
-    def small_start(self, condition: Term) -> Interpretation:
-        """Return an initial state that meets the condition and has small constants, if possible."""
-        wishes = [condition, *(wish for constant in self.constants for wish in _small(constant))]
+    def small_start(self, *preferred: Term) -> Interpretation:
+        """Return an initial state that meets the formulas and has small constants, if possible."""
+        wishes = [*preferred, *(wish for constant in self.constants for wish in _small(constant))]
         assumed = fo.TRUE
         for wish in wishes:
             if self.allows(fo.and_(assumed, wish)):
@@ -161,7 +161,8 @@ class RaceSearch:
             for step, action in enumerate(self._taken(race.model, race.depth)):
                 if action in inexact:
                     steps.append(self._steps.holds(fo.equal(REPETITIONS(), fo.number(1)), step))
-            chosen = [name() for name in race.model if not any(map(name().eq, constants))]
+            terms = (name() for name in race.model if not name.arity())
+            chosen = [term for term in terms if not any(map(term.eq, constants))]
             choices = [(term, race.model[term]) for term in chosen if not z3.is_int(term)]
             happens = z3.simplify(z3.substitute(z3.And(steps), *choices))
             numbers = [*filter(z3.is_int, chosen)]

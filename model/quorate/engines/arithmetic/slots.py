@@ -2,11 +2,13 @@
 
 `sent: set[int]` is a relation over all integers. Here it becomes a relation over the sort `SLOT`,
 and `NUMBER` says which integer each slot stands for. A step that needs more slots than there are
-cannot happen, so the result only suggests traces and lemmas for the original system.
+cannot happen. Every trace of the result is therefore one of the original system, but its lemmas
+are only suggestions.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Set
 from dataclasses import replace
+from functools import cache
 from typing import TypeVar
 
 from quorate.engines.inference.atoms import conjuncts, subterms
@@ -16,6 +18,12 @@ from quorate.system.first_order.terms import Interpretation, Op, Scalar, Symbol,
 
 SLOT = fo.Members("slot for a number")
 NUMBER = Symbol("number in a slot", (SLOT,), fo.Numbers())
+
+_UNSUPPORTED = (
+    "this use of unbounded ints cannot be searched; give each list a q.Length, use an unordered "
+    "network, put no optional int or range into a set, and let a step store the same times for "
+    "all nodes"
+)
 
 _Claim = TypeVar("_Claim", bound=fo.Invariant | fo.StepInvariant)
 
@@ -38,16 +46,30 @@ class Slots:
             source,
             sorts=(*source.sorts, SLOT),
             variables=(*(self._tables.get(symbol, symbol) for symbol in source.variables), NUMBER),
-            initial=fo.and_(_translated(source.initial, self._tables, {}), are_distinct),
+            initial=fo.and_(self._initial(source.initial), are_distinct),
             actions=tuple(step.action() for step in self._steps.values()),
             lemmas=(fo.Invariant("slots differ", are_distinct), *map(self.claim, source.lemmas)),
         )
 
+    def _initial(self, initial: Term) -> Term:
+        """Give a slot to each number that a collection starts with."""
+        variables = {term for term in subterms([initial]) if term.op is Op.VARIABLE}
+        keys = _compared_with({v for v in variables if v.domain == fo.Numbers()}, initial)
+        slots = {key: fo.fresh(SLOT) for key in keys if not key.free}
+        formula = _Translation(self._tables, slots)[initial]
+        for key, slot in slots.items():
+            has_key = fo.equal(NUMBER(slot), self.formula(key))
+            formula = fo.bind(Op.EXISTS, slot, fo.and_(has_key, formula))
+        return formula
+
+    def formula(self, term: Term) -> Term:
+        return _Translation(self._tables, {})[term] if self._tables else term
+
     def claim(self, claim: _Claim) -> _Claim:
+        if isinstance(claim, fo.Invariant):
+            return replace(claim, formula=self.formula(claim.formula))
         if not self._tables:
             return claim
-        if isinstance(claim, fo.Invariant):
-            return replace(claim, formula=_translated(claim.formula, self._tables, {}))
         formulas = {name: self._steps[name].translated(own) for name, own in claim.formulas.items()}
         return replace(claim, formulas=formulas)
 
@@ -87,10 +109,11 @@ class _Step:
 
     def __init__(self, tables: Mapping[Symbol, Symbol], action: fo.Transition) -> None:
         self._tables, self._source = tables, action
-        keys = dict.fromkeys(_keys_of(action))
+        keys = _keys_of(action)
         self.slots = {
             key: Symbol(f"{action.name} slot {n}", (), SLOT) for n, key in enumerate(keys)
         }
+        self._translation = _Translation(tables, {key: slot() for key, slot in self.slots.items()})
         self.stored_parameters = [
             key
             for key in _keys_in(conjuncts(action.guard))
@@ -108,9 +131,8 @@ class _Step:
             self._numbers_after = fo.if_(fo.equal(own, slot), number, self._numbers_after)
 
     def _with_old_numbers(self, term: Term) -> Term:
-        slots = {key: slot() for key, slot in self.slots.items()}
-        numbers = {key.data: NUMBER(slots[key]) for key in self.stored_parameters}
-        return fo.substituted(_translated(term, self._tables, slots), {}, numbers)
+        numbers = {key.data: NUMBER(self.slots[key]()) for key in self.stored_parameters}
+        return fo.substituted(self._translation[term], {}, numbers)
 
     def translated(self, term: Term) -> Term:
         """Only empty slots get new numbers, so these also serve for reading the old state."""
@@ -120,6 +142,8 @@ class _Step:
         source = self._source
         updates = {NUMBER: self._numbers_after} if self._new_numbers else {}
         for symbol, value in source.updates.items():
+            for column in _columns(symbol):
+                self._translation.require_only_in_slots(column, value, fo.default(symbol.result))
             table = self._tables.get(symbol, symbol)
             columns = zip(symbol.parameters, table.parameters, strict=True)
             numbers = {old: NUMBER(new) for old, new in columns if new.domain == SLOT}
@@ -139,17 +163,9 @@ class _Step:
             yield fo.or_(fo.equal(NUMBER(slot), number), _is_empty(slot, self._tables.values()))
 
 
-def _unsupported(symbol: Symbol) -> TooLarge:
-    return TooLarge(
-        "the times in this collection cannot be searched; give each list a q.Length, store no "
-        "optional int in a set, and let a step store the same times for all nodes",
-        symbol,
-    )
-
-
 def _over_slots(symbol: Symbol) -> Symbol:
     if any(fo.is_infinite(domain) and domain != fo.Numbers() for domain in symbol.arguments):
-        raise _unsupported(symbol)
+        raise TooLarge(_UNSUPPORTED, symbol)
     domains = (SLOT if fo.is_infinite(domain) else domain for domain in symbol.arguments)
     return Symbol(symbol.name, tuple(domains), symbol.result)
 
@@ -162,17 +178,22 @@ def _keys_in(terms: Iterable[Term]) -> Iterator[Term]:
             yield from (key for key, domain in columns if fo.is_infinite(domain))
 
 
-def _keys_of(action: fo.Transition) -> Iterator[Term]:
-    looked_up = _keys_in(subterms([action.guard, *action.updates.values()]))
-    yield from (key for key in looked_up if not key.free)
+def _compared_with(variables: Set[Term], root: Term) -> Iterator[Term]:
+    """Yield the other side of each equation that has one of the variables on one side."""
+    for term in subterms([root]):
+        if term.op is Op.EQUAL and not variables.isdisjoint(term.arguments):
+            yield from (side for side in term.arguments if side not in variables)
+
+
+def _columns(symbol: Symbol) -> set[Term]:
+    return {column for column in symbol.parameters if fo.is_infinite(column.domain)}
+
+
+def _keys_of(action: fo.Transition) -> list[Term]:
+    keys = [*_keys_in(subterms([action.guard, *action.updates.values()]))]
     for symbol, value in action.updates.items():
-        columns = {column for column in symbol.parameters if fo.is_infinite(column.domain)}
-        for term in subterms([value] if columns else []):
-            if term.op is Op.EQUAL and not columns.isdisjoint(term.arguments):
-                stored = [side for side in term.arguments if side not in columns]
-                if any(key.free for key in stored):
-                    raise _unsupported(symbol)
-                yield from stored
+        keys += _compared_with(_columns(symbol), value)
+    return [key for key in dict.fromkeys(keys) if not key.free]
 
 
 def _is_empty(slot: Term, tables: Iterable[Symbol]) -> Term:
@@ -185,42 +206,66 @@ def _is_empty(slot: Term, tables: Iterable[Symbol]) -> Term:
     return fo.and_(*defaults)
 
 
-def _translated(root: Term, tables: Mapping[Symbol, Symbol], slots: Mapping[Term, Term]) -> Term:
-    """Return the term over the `tables`, given the `slots` of some numbers."""
-    known: dict[Term, Term] = {}
+class _Translation(dict[Term, Term]):
+    """The form of each term over the `tables`, given the `slots` of some numbers."""
 
-    def slot_of(number: Term) -> Term | None:
+    def __init__(self, tables: Mapping[Symbol, Symbol], slots: Mapping[Term, Term]) -> None:
+        self._tables, self._slots = tables, slots
+
+    def __missing__(self, term: Term) -> Term:
+        self[term] = self._translated(term)
+        return self[term]
+
+    def _translated(self, term: Term) -> Term:
+        if term.op is Op.APPLY and term.data in self._tables:
+            return self._lookup(term)
+        if term.op in fo.BINDERS and term.arguments[0].domain == fo.Numbers():
+            (bound, body), slot = term.arguments, fo.fresh(SLOT)
+            neutral = fo.TRUE if term.op is Op.FORALL else fo.default(body.domain)
+            self.require_only_in_slots(bound, body, neutral)
+            return fo.bind(term.op, slot, self[fo.substituted(body, {bound: NUMBER(slot)})])
+        if term.op is Op.EQUAL:
+            left, right = map(self._slot_of, term.arguments)
+            if left and right:
+                return fo.equal(left, right)
+        return fo.rebuilt(term, tuple(self[argument] for argument in term.arguments))
+
+    def _slot_of(self, number: Term) -> Term | None:
         is_of_slot = number.op is Op.APPLY and number.data == NUMBER
-        return number.arguments[0] if is_of_slot else slots.get(number)
+        return number.arguments[0] if is_of_slot else self._slots.get(number)
 
-    def lookup(term: Term) -> Term:
-        table, row, searched = tables[term.data], list[Term](), dict[Term, Term]()
+    def _lookup(self, term: Term) -> Term:
+        table, row, searched = self._tables[term.data], list[Term](), dict[Term, Term]()
         for key, domain in zip(term.arguments, table.arguments, strict=True):
-            row.append((slot_of(key) or fo.fresh(SLOT)) if domain == SLOT else visit(key))
-            if domain == SLOT and not slot_of(key):
-                searched[row[-1]] = visit(key)
-        if searched and table.result != fo.Truth():
-            raise _unsupported(term.data)
+            if domain != SLOT:
+                row.append(self[key])
+            elif slot := self._slot_of(key):
+                row.append(slot)
+            elif table.result == fo.Truth():
+                row.append(fo.fresh(SLOT))
+                searched[row[-1]] = self[key]
+            else:
+                raise TooLarge(_UNSUPPORTED, term.data)
         found = table(*row)
         for slot, number in searched.items():
             found = fo.bind(Op.EXISTS, slot, fo.and_(fo.equal(NUMBER(slot), number), found))
         return found
 
-    def rewritten(term: Term) -> Term:
-        if term.op is Op.APPLY and term.data in tables:
-            return lookup(term)
-        if term.op in fo.BINDERS and term.arguments[0].domain == fo.Numbers():
-            (bound, body), slot = term.arguments, fo.fresh(SLOT)
-            return fo.bind(term.op, slot, visit(fo.substituted(body, {bound: NUMBER(slot)})))
-        if term.op is Op.EQUAL:
-            left, right = map(slot_of, term.arguments)
-            if left and right:
-                return fo.equal(left, right)
-        return fo.rebuilt(term, tuple(map(visit, term.arguments)))
+    def require_only_in_slots(self, number: Term, root: Term, neutral: Term) -> None:
+        """Refuse a term unless it is `neutral` for each `number` that has no slot."""
 
-    def visit(term: Term) -> Term:
-        if term not in known:
-            known[term] = rewritten(term)
-        return known[term]
+        @cache
+        def without_slot(term: Term) -> Term:
+            if number in term.arguments and term.op is Op.APPLY and term.data in self._tables:
+                return fo.default(term.domain)
+            is_compared = number in term.arguments and term.op is Op.EQUAL
+            if is_compared and any(map(self._slot_of, term.arguments)):
+                return fo.FALSE
+            is_affected = number in term.free
+            return (
+                fo.rebuilt(term, tuple(map(without_slot, term.arguments))) if is_affected else term
+            )
 
-    return visit(root)
+        rest = without_slot(root)
+        if rest.op is not Op.LITERAL or rest.data != neutral.data:
+            raise TooLarge(_UNSUPPORTED)
