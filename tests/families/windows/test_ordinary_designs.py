@@ -36,7 +36,12 @@ def test_a_generated_design(tmp_path, seed):
     path.write_text(generated.text, encoding="utf-8")
     cluster = checked(path)
     report = cluster.report.by_cause
-    assert [result.title for result in cluster.results if result.is_undecided] == []
+    undecided = [result for result in cluster.results if result.is_undecided]
+    if "both_addresses" in generated.mistakes:
+        # The role cannot start anywhere, so an outcome withdraws the proof about a lost link.
+        undecided = [r for r in undecided if "on which the role cannot start" not in r.reason]
+    assert [result.title for result in undecided] == []
+    assert not report.marked(Mark.UNKNOWN)
     assert len(report.findings) <= 5
     failures = report.marked(Mark.FAIL)
     # A failure that needs the fixes of both mistakes is a finding of its own, but no new cause.

@@ -28,7 +28,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 TWO_AND_ONE = """\
 # Orders, stretched over two cities.
 version = "2008 R2"
-sites = ["Oslo", "Bergen"]  # Bergen is the spare
+# Bergen is the spare.
+sites = ["Oslo", "Bergen"]
 nodes = [
     { name = "DB01", site = "Oslo" },  # the primary
     { name = "DB02", site = "Oslo" },
@@ -43,7 +44,7 @@ REPLICATED = (
 [[groups]]
 name = "Orders"
 preferred_owners = ["DB01"]
-automatic_failover_set = ["DB01", "DB02"]  # synchronous
+automatic_failover_set = ["DB01", "DB02"]
 resources = [{ name = "AG", kind = "SQL Server Availability Group" }]
 """
 )
