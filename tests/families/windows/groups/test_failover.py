@@ -401,7 +401,7 @@ TOLD = [
     (
         one_group(replace(APP, possible_owners=("A",))),
         DRAINED,
-        "No other available node may own role G.",
+        "No other available node may own role G, because B and C are not possible owners of app.",
     ),
     (
         rivals(3, "ABC", enforced=True),
@@ -427,7 +427,7 @@ TOLD = [
     (
         in_subnets(one_group(*named("and")), A="n", B="s", C="s"),
         CRASH,
-        "south needs the subnet s, but A is in n.",
+        "name depends on north and south (AND), but no node is in all their subnets.",
     ),
     (
         disk_in_another_group(),
