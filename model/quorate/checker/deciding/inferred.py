@@ -12,7 +12,7 @@ from quorate.checker.deciding.portfolio import Engines
 from quorate.engines import induction
 from quorate.engines.arithmetic.lemmas import LemmaSearch
 from quorate.engines.arithmetic.slots import Slots
-from quorate.engines.arithmetic.templates import Ingredients
+from quorate.engines.arithmetic.templates import NumericVocabulary
 from quorate.engines.contract import Houdini, Remaining
 from quorate.engines.inference.atoms import constants, formulas, subterms
 from quorate.engines.inference.search import ENGINE, Inference
@@ -102,8 +102,10 @@ class LemmaFinder:
         return Slots(self.system)
 
     @cached_property
-    def numbers(self) -> Ingredients:
-        return Ingredients(self._slots.system, map(self._slots.claim, self.properties.values()))
+    def numbers(self) -> NumericVocabulary:
+        return NumericVocabulary(
+            self._slots.system, map(self._slots.claim, self.properties.values())
+        )
 
     @property
     def needs_arithmetic(self) -> bool:
@@ -137,9 +139,8 @@ class LemmaFinder:
             search.fixed, search.latest = fixed, None
             searches[tuple(stated)] = search
             kept = remaining_seconds() / 4
-            yield from map(
-                self._without_slots, search.proposals(lambda: remaining_seconds() - kept)
-            )
+            for lemmas in search.proposals(lambda: remaining_seconds() - kept):
+                yield self._without_slots(lemmas)
 
     def _without_slots(self, lemmas: Sequence[Term]) -> tuple[Term, ...]:
         originals = map(self._slots.original_lemma, lemmas)

@@ -16,7 +16,7 @@ import z3
 
 from quorate.engines.arithmetic.slots import SLOT
 from quorate.engines.arithmetic.steps import GaveUp, Steps, model_of, scope_of
-from quorate.engines.arithmetic.templates import MOST_PREMISES, Candidates, Ingredients
+from quorate.engines.arithmetic.templates import MOST_PREMISES, Candidates, NumericVocabulary
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import axioms, formulas_of, subterms
 from quorate.system import Formula
@@ -81,11 +81,11 @@ class LemmaSearch:
     def __init__(
         self,
         system: fo.FirstOrderSystem,
-        ingredients: Ingredients,
+        vocabulary: NumericVocabulary,
         claim: Invariant | StepInvariant,
         fixed: fo.Sizes,
     ) -> None:
-        self._system, self._ingredients, self.fixed = system, ingredients, fixed
+        self._system, self._vocabulary, self.fixed = system, vocabulary, fixed
         self._goal: Goal = _uncounted(claim.formula) if isinstance(claim, Invariant) else claim
         self._given = [self._goal] if isinstance(self._goal, Term) else []
         restated = [formula for formula in self._given if formula not in formulas_of([claim])]
@@ -93,7 +93,7 @@ class LemmaSearch:
         self.latest: tuple[Term, ...] | None = None
         self._random = Random(0)
         self._remaining: Remaining = float
-        self._lengths = [1, 2, 3] if ingredients.durations else [0]
+        self._lengths = [1, 2, 3] if vocabulary.durations else [0]
         """How many durations a bound may add up, in this attempt and the later ones."""
         self._begin()
 
@@ -102,7 +102,7 @@ class LemmaSearch:
         groups = [first, *([*first, fo.fresh(sort)] for sort in self._system.sorts)]
         if SLOT in self._system.sorts and first[1:]:
             groups.append([*first, *map(fo.fresh, self._system.sorts)])  # Two messages.
-        self._candidates = [Candidates(self._ingredients, g, self._lengths[0]) for g in groups]
+        self._candidates = [Candidates(self._vocabulary, g, self._lengths[0]) for g in groups]
         self._lemmas = [*self._given, *(lemma.formula for lemma in self._system.lemmas)]
         self._instances: dict[tuple[int, ...], _Instance] = {}
 
@@ -121,7 +121,7 @@ class LemmaSearch:
                     return
 
     def _for_growing_sizes(self) -> Iterator[tuple[Term, ...]]:
-        proposed, enough = None, 4 if any(self._ingredients.quorums()) else 3
+        proposed, enough = None, 4 if any(self._vocabulary.quorums()) else 3
         for size in (2, 1, 3, 4, 5):
             self._add_instance(size)
             needed = self._pruned(self._proof())

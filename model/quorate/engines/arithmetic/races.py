@@ -34,6 +34,7 @@ class Race:
     """The action that violates a property of steps."""
     depth: int
     model: Any = field(repr=False)
+    """The assignment that z3 has found at this depth."""
 
     @property
     def actions(self) -> list[str]:

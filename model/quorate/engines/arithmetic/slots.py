@@ -261,10 +261,9 @@ class _Translation(dict[Term, Term]):
             is_compared = number in term.arguments and term.op is Op.EQUAL
             if is_compared and any(map(self._slot_of, term.arguments)):
                 return fo.FALSE
-            is_affected = number in term.free
-            return (
-                fo.rebuilt(term, tuple(map(without_slot, term.arguments))) if is_affected else term
-            )
+            if number not in term.free:
+                return term
+            return fo.rebuilt(term, tuple(map(without_slot, term.arguments)))
 
         rest = without_slot(root)
         if rest.op is not Op.LITERAL or rest.data != neutral.data:

@@ -28,7 +28,7 @@ _MANY_ATOMS = 30
 """With more atoms to choose from, a lemma has one premise less."""
 
 
-class Ingredients:
+class NumericVocabulary:
     """The flags, numbers, comparisons and durations of a system. Members are free variables."""
 
     def __init__(
@@ -168,26 +168,26 @@ class Candidates:
     some state. A lemma says that a few literals never hold together.
     """
 
-    def __init__(self, ingredients: Ingredients, members: Sequence[Term], length: int) -> None:
+    def __init__(self, vocabulary: NumericVocabulary, members: Sequence[Term], length: int) -> None:
         self._members = members
         self._pairs = [(a, b) for a, b in combinations(members, 2) if a.domain == b.domain]
-        own = (comparison.is_negative for comparison in ingredients.comparisons)
-        premises = ingredients.instances([*ingredients.flags, *own], members)
-        quorums = [] if self._pairs else ingredients.instances(ingredients.quorums(), members)
+        own = (comparison.is_negative for comparison in vocabulary.comparisons)
+        premises = vocabulary.instances([*vocabulary.flags, *own], members)
+        quorums = [] if self._pairs else vocabulary.instances(vocabulary.quorums(), members)
         self._atoms, self._premises = [*premises, *quorums], len(premises)
         self._most_premises = MOST_PREMISES - (len(premises) > _MANY_ATOMS)
 
-        numbers = [Linear({n: 1}) for n in ingredients.instances(ingredients.numbers, members)]
+        numbers = [Linear({n: 1}) for n in vocabulary.instances(vocabulary.numbers, members)]
         differences = [left - right for left, right in combinations([*numbers, Linear()], 2)]
-        compared = (each.part(ingredients.varies).term for each in ingredients.comparisons)
-        for term in ingredients.instances(compared, members):
+        compared = (each.part(vocabulary.varies).term for each in vocabulary.comparisons)
+        for term in vocabulary.instances(compared, members):
             new = (d for d in cases(term) if d not in differences and -d not in differences)
             differences += [] if term.height else [*new]
         self._differences = differences
-        signed = [duration * sign for duration in ingredients.durations for sign in (1, -1)]
+        signed = [duration * sign for duration in vocabulary.durations for sign in (1, -1)]
         sums = (s for n in range(length + 1) for s in combinations_with_replacement(signed, n))
         self._bounds = [*dict.fromkeys(total(each) - less for each in sums for less in (0, 1))]
-        self._constants = [term for each in ingredients.durations for term in each.factors]
+        self._constants = [term for each in vocabulary.durations for term in each.factors]
         self._compared = lru_cache(maxsize=4096)(self._compared_with_bounds)
         self._proposed: dict[int, Term] = {}
         self._seen = defaultdict[tuple[int, ...], int](int)
