@@ -127,8 +127,9 @@ def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     assert Path(arguments[1]).stem == name
     checked = quorate(*arguments, cwd=tmp_path)
     assert checked.returncode == 0, checked.stdout
-    # A design with a recovery site also has a line about its manual recovery.
-    assert height(checked.stdout) <= 24 + ("recovered by hand" in checked.stdout), checked.stdout
+    # A manual recovery site adds a line to the proofs and another to the estimate.
+    most_lines = 26 if "recovered by hand" in checked.stdout else 24
+    assert height(checked.stdout) <= most_lines, checked.stdout
     if name == "pacemaker-sap-hana":
         # No file shows which network leads to the SBD disk.
         remarks = re.findall("(?m)^(?:warning|only if).*", checked.stdout)
