@@ -128,6 +128,39 @@ def test_docstrings_name_the_lanes_of_a_spec_without_a_sort():
     assert labels(picture, "step") == ["1. renew", "11. promote"]
 
 
+class Lock(q.Spec):
+    now: q.Clock = 0
+    server: bool = True
+    votes: dict[Node, set[Node]] = q.each(set())
+
+    @q.action
+    def tick(self):
+        self.now += 1
+
+    @q.action
+    def log(self):
+        """By the server."""
+
+    @q.process
+    def client(self, me: Node):
+        self.votes[me].add(me)
+        yield "acquired"
+        yield "writing"
+
+    @q.always
+    def is_idle(self, node: Node):
+        return not (self.server and q.at(self.client, node, "writing"))
+
+
+def test_labels_name_the_steps_of_a_process_and_an_attribute_goes_into_the_lane_of_its_name():
+    calls = [("client", "node1"), ("tick",), ("log",), ("client", "node1")]
+    picture = explained(Lock, "is_idle", calls).picture()
+    assert labels(picture, "step") == ["1. acquired", "4. writing", "3. log"]
+    assert labels(picture, "cause") == ["at 'writing'", "server"]
+    assert labels(picture, "state") == ["node1 in votes"]
+    assert "system" not in labels(picture, "lane")
+
+
 def test_a_loop_or_a_clock_that_goes_backwards_gets_no_timeline():
     race = explained(Lease, "one_holder", RACE)
     loop = replace(race, run=replace(race.run, loop_start=len(RACE)))
