@@ -7,6 +7,7 @@ import jsonschema
 import pytest
 
 import quorate as q
+from quorate.checker.deciding.any_size import INDUCTION, AnySizeModel, AnySizeProver
 from quorate.checker.results import result_schema
 from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.induction_report import describe
@@ -180,3 +181,27 @@ class Limited(Chain):
 def test_the_step_respects_what_init_requires_of_constants():
     step = StepFinder(compile_spec(SpecInstance(Limited)), {}, countdown(60)).find("below_limit")
     assert step.run.initial["b"] >= step.run.initial["limit"] >= 7
+
+
+class Steady(q.Spec):
+    step: q.Const[int]
+    total: int = 0
+
+    @q.init
+    def is_positive(self):
+        q.require(self.step > 0)
+
+    @q.action
+    def add(self):
+        self.total += self.step
+
+    @q.always
+    def not_negative(self):
+        return self.total >= 0
+
+
+def test_induction_may_use_what_init_requires_of_constants():
+    spec = compile_spec(SpecInstance(Steady))
+    prover = AnySizeProver(AnySizeModel(spec.system, spec.properties, spec=spec), countdown(60))
+    _, engine = prover.prove(spec.properties["not_negative"])
+    assert engine == INDUCTION

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import NoReturn
 
-from quorate.checker.deciding.inferred import LemmaFinder, Safety
+from quorate.checker.deciding.inferred import LemmaFinder, Safety, required_of_constants
 from quorate.engines.inference.search import ENGINE as INFERENCE
 from quorate.errors import EvidenceError
 from quorate.evidence.cores import SuggestedCores
@@ -117,10 +117,12 @@ class AnySizeProver:
         if self.model.has_all_lemmas:
             yield self.model.first_order.lemmas, INDUCTION, self.remaining_seconds
             return
-        yield self.model.first_order.lemmas, INDUCTION, self._half_the_time()
+        spec, system = self.model.spec, self.model.first_order
+        written = (*system.lemmas, *(required_of_constants(spec, system) if spec else ()))
+        yield written, INDUCTION, self._half_the_time()
         if self._known is None:
             others = (p for p in self.model.properties.values() if isinstance(p, Invariant))
-            self._known = self._inductive(_distinct((*self.model.first_order.lemmas, *others)))
+            self._known = self._inductive(_distinct((*written, *others)))
         known = _distinct((*self._known, *self._confirmed))
         may_never_end = any(symbol.is_sparse for symbol in self.model.first_order.variables)
         yield known, INDUCTION, self._half_the_time() if may_never_end else self.remaining_seconds

@@ -14,7 +14,7 @@ from quorate.engines.arithmetic.lemmas import LemmaSearch
 from quorate.engines.arithmetic.slots import Slots
 from quorate.engines.arithmetic.templates import NumericVocabulary
 from quorate.engines.contract import Houdini, Remaining
-from quorate.engines.inference.atoms import constants, formulas, subterms
+from quorate.engines.inference.atoms import axioms, constants, formulas, subterms
 from quorate.engines.inference.search import ENGINE, Inference
 from quorate.engines.inference.sets import reading_everything
 from quorate.errors import UnsupportedTermError
@@ -64,6 +64,14 @@ def sources(lemmas: Sequence[Lemma | Invariant]) -> tuple[str, ...]:
     """The methods that make inference unnecessary if they are pasted into the spec."""
     inferred = (x for x in lemmas if isinstance(x, InferredInvariant | InferredLemma))
     return tuple(lemma.source for lemma in inferred if lemma.source)
+
+
+def required_of_constants(spec: CompiledSpec, system: FirstOrderSystem) -> list[Invariant]:
+    """What `init` requires of the constants, which the author of a spec need not repeat."""
+    layouts = (spec.layouts.get(a.name) for a in spec.instance.declared if a.is_constant)
+    symbols = {symbol for layout in layouts if layout for symbol in layout.symbols}
+    required = (axiom for axiom in axioms(system) if axiom.symbols <= symbols)
+    return [Invariant(f"requirement {n} of init", axiom) for n, axiom in enumerate(required, 1)]
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from quorate.engines.inference.atoms import axioms
+from quorate.checker.deciding.inferred import required_of_constants
 from quorate.errors import InputError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.compiler.system import RAISES
@@ -94,9 +94,7 @@ class StepFinder:
         if name == NO_ERRORS and spec.errors:
             system, target = spec.errors.system, spec.errors.invariant
         known = [each.formula for each in (*invariants, target) if isinstance(each, fo.Invariant)]
-        layouts = (spec.layouts.get(a.name) for a in spec.instance.declared if a.is_constant)
-        constants = {symbol for layout in layouts if layout for symbol in layout.spellings()}
-        known += (axiom for axiom in axioms(spec.system) if axiom.symbols <= constants)
+        known += (required.formula for required in required_of_constants(spec, system))
         solver = Solver(system.sorts, self.fixed)
         for action in system.actions:
             if isinstance(target, fo.StepInvariant):
