@@ -40,7 +40,7 @@ def test_half_of_the_votes_or_negative_weights_are_rejected(options):
 
 def test_half_of_the_votes_is_enough_with_exactly_three_nodes():
     assert check(*election(or_half=True), fixed={"Node": 3})
-    with pytest.raises(EvidenceError, match="'implication' fails with 4 of Node"):
+    with pytest.raises(EvidenceError, match=r"'the lemmas imply .*' fails for 4 Node"):
         check(*election(or_half=True), fixed={"Node": 4})
 
 
@@ -48,7 +48,7 @@ def test_half_of_the_votes_is_enough_with_exactly_three_nodes():
 @pytest.mark.parametrize("kept", [0, 1])
 def test_a_missing_lemma_is_rejected(kept):
     system, claim = election()
-    with pytest.raises(EvidenceError, match="fails with"):
+    with pytest.raises(EvidenceError, match="fails for"):
         check(system, claim, [claim, system.lemmas[kept]])
 
 
@@ -58,7 +58,7 @@ def test_a_lemma_that_holds_up_to_three_nodes_is_rejected():
     few = Invariant("few", fo.less(size(system.variables[2]), fo.number(5)))
     small = Invariant("small", fo.less(size(lambda _: fo.TRUE), fo.number(4)))
     assert check(system, few)
-    with pytest.raises(EvidenceError, match="initiation of small"):
+    with pytest.raises(EvidenceError, match="small holds initially"):
         check(system, claim, [*system.lemmas, small])
 
 
@@ -80,7 +80,7 @@ def test_a_claim_about_steps_is_checked_for_each_action():
     stays = every(lambda a: fo.implies(leader(a), count.after(leader(a))))
     assert check(system, StepInvariant("stays", {"count": stays}), [])
     same = every(lambda a: fo.equal(leader(a), count.after(leader(a))))
-    with pytest.raises(EvidenceError, match="each step of count"):
+    with pytest.raises(EvidenceError, match="count obeys"):
         check(system, StepInvariant("same", {"count": same}), [])
 
 
@@ -125,7 +125,7 @@ def test_an_earlier_proof_does_not_make_up_for_a_missing_lemma(kept):
     system, claim = election()
     checker = AnySizeChecker(system)
     checker.check(claim, [claim, *system.lemmas], lambda: 60)
-    with pytest.raises(EvidenceError, match="fails with"):
+    with pytest.raises(EvidenceError, match="fails for"):
         checker.check(claim, [claim, system.lemmas[kept]], lambda: 60)
 
 

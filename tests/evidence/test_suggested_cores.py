@@ -23,5 +23,5 @@ def test_a_second_checker_only_confirms_the_cores_of_the_first(monkeypatch):
 @pytest.mark.slow
 def test_a_wrong_suggestion_proves_nothing(monkeypatch):
     monkeypatch.setattr(SuggestedCores, "of", lambda *_: [Core((), ())])
-    with pytest.raises(EvidenceError, match="fails with"):
+    with pytest.raises(EvidenceError, match="fails for"):
         check(*election(or_half=True), SuggestedCores())

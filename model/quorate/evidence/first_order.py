@@ -31,10 +31,11 @@ class UndecidedObligation(EvidenceError):
 
 @dataclass(frozen=True)
 class Goal:
-    """An obligation: the formulas have no model. The first denies what is to be shown."""
+    """An obligation: the formulas have no model. The first denies the `statement`."""
 
     role: Role
     name: str
+    statement: str
     formulas: tuple[Term, ...]
 
 
@@ -74,13 +75,15 @@ def invariant_goals(
     lemmas = tuple(lemma.formula for lemma in invariant)
     bounds = [Invariant(f"the bounds of {v.name}", within_bounds(v)) for v in system.variables]
     for lemma in invariant:
-        denied = fo.not_(lemma.formula)
-        yield lemma, Goal(Role.INITIATION, f"initiation of {lemma.name}", (denied, system.initial))
+        formulas: tuple[Term, ...] = (fo.not_(lemma.formula), system.initial)
+        name, statement = f"initiation of {lemma.name}", f"{lemma.name} holds initially"
+        yield lemma, Goal(Role.INITIATION, name, statement, formulas)
     for action, lemma in product(system.actions, (*invariant, *bounds)):
         if not lemma.formula.symbols.isdisjoint(action.updates):
             formulas = (fo.not_(action.after(lemma.formula)), action.guard, *lemmas)
             name = f"consecution of {lemma.name} by {action.name}"
-            yield lemma, Goal(Role.CONSECUTION, name, formulas)
+            statement = f"{action.name} preserves {lemma.name}"
+            yield lemma, Goal(Role.CONSECUTION, name, statement, formulas)
 
 
 def goals(
@@ -90,12 +93,13 @@ def goals(
     yield from (goal for _, goal in invariant_goals(system, invariant))
     lemmas = tuple(lemma.formula for lemma in invariant)
     if isinstance(claim, Invariant):
-        yield Goal(Role.IMPLICATION, "implication", (fo.not_(claim.formula), *lemmas))
+        statement = f"the lemmas imply {claim.name}"
+        yield Goal(Role.IMPLICATION, "implication", statement, (fo.not_(claim.formula), *lemmas))
         return
     actions = {action.name: action for action in system.actions}
     for name, formula in claim.formulas.items():
         formulas = (fo.not_(formula), actions[name].guard, *lemmas)
-        yield Goal(Role.EACH_STEP, f"each step of {name}", formulas)
+        yield Goal(Role.EACH_STEP, f"each step of {name}", f"{name} obeys {claim.name}", formulas)
 
 
 def questions(
@@ -203,11 +207,12 @@ class AnySizeChecker:
 
 def _settled(solver: Solver, goal: Goal, seconds: float) -> Unsatisfiable:
     answer = solver.check(goal.formulas, seconds)
+    obligation = f"the obligation {goal.statement!r}"
     if isinstance(answer, Model):
-        sizes = ", ".join(f"{size} of {name}" for name, size in answer.sizes.items())
-        raise EvidenceError(f"the obligation {goal.name!r} fails{sizes and ' with '}{sizes}")
+        sizes = ", ".join(f"{size} {name}" for name, size in answer.sizes.items())
+        raise EvidenceError(f"{obligation} fails{sizes and ' for '}{sizes}")
     if isinstance(answer, Undecided):
-        raise UndecidedObligation(f"the obligation {goal.name!r} was not decided: {answer.reason}")
+        raise UndecidedObligation(f"{obligation} was not decided: {answer.reason}")
     return answer
 
 

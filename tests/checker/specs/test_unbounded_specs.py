@@ -85,7 +85,7 @@ def test_the_lemma_that_z3_cannot_decide_is_named(monkeypatch):
     monkeypatch.setattr(Solver, "check", giving_up)
     monkeypatch.setattr("quorate.checker.deciding.inferred.LemmaFinder.proposals", lambda *_: ())
     answer = AnySizeProver(model, countdown(60)).prove(model.properties["prefix"])
-    assert "'consecution of whole by deliver' was not decided: it gave up" in answer.reason
+    assert "'deliver preserves whole' was not decided: it gave up" in answer.reason
 
 
 def test_a_lemma_cannot_assume_that_the_integers_have_a_maximum():
