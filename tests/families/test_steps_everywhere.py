@@ -171,12 +171,20 @@ def test_a_failure_that_no_model_has_is_not_guessed():
         quorate.what_if(THREE, "fail web")
 
 
-@pytest.mark.parametrize(("path", "step"), [(THREE, "standby node1"), (SQL, "reboot SQL1")])
-def test_a_promise_refuses_steps_that_its_claim_would_ignore(file, path, step):
+@pytest.mark.parametrize(
+    ("path", "step", "reason"),
+    [
+        (THREE, "standby node1", "does not model this step here"),
+        (SQL, "reboot SQL1", "does not model this step here"),
+        (THREE, "isolate node1 for 5s", "cannot have a duration.*objectives.ride_out"),
+        (SQL, "isolate SQL1 for 5s", "cannot have a duration.*objectives.ride_out"),
+    ],
+)
+def test_a_promise_refuses_steps_that_its_claim_would_ignore(file, path, step, reason):
     promise = f'survives.what_if = [{{ name = "x", steps = ["{step}"] }}]\n'
     own = re.sub(r"(?s)\[survives\].*?\n\n", "", path.read_text(encoding="utf-8"))
     files = (path, file(promise)) if path is THREE else (file(promise + own), None)
-    with pytest.raises(InputError, match="does not model this step here"):
+    with pytest.raises(InputError, match=reason):
         quorate.load(files[0], supplement=files[1])
 
 

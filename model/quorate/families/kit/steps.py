@@ -194,6 +194,14 @@ def read_steps(texts: Sequence[str], cluster: Cluster) -> list[Step]:
     return follow(texts, start, lambda last, text: read_step(text, cluster, last.after))
 
 
+def why_not_required(texts: Sequence[str], error: StepError) -> str:
+    """Explain an error in the steps of a requirement. Only `what-if` accepts a duration."""
+    step = texts[error.index] if error.index < len(texts) else ""
+    if re.search(r"(?i)\sfor\s++[\d.]++\s*+[a-z]++\s*+$", step):
+        return "a required step cannot have a duration; remove it, or use objectives.ride_out"
+    return str(error)
+
+
 def read_step(
     text: str,
     cluster: Cluster,

@@ -35,7 +35,7 @@ from quorate.families.kit.names import StepError, nearest, one_of, rejected
 from quorate.families.kit.origin import KeyPath, Origin, shortened
 from quorate.families.kit.quotable import SETTINGS_FILE
 from quorate.families.kit.spellings import SETTINGS_ALIASES, SITES_AS_TABLE, rename_aliases
-from quorate.families.kit.steps import read_steps
+from quorate.families.kit.steps import read_steps, why_not_required
 from quorate.families.kit.toml import parse_toml
 from quorate.text import enumerated, written
 
@@ -334,7 +334,8 @@ def _promises(
         try:
             read(steps, cluster)
         except StepError as error:
-            raise InputError(str(error), row.place("steps", error.index)) from None
+            reason = why_not_required(steps, error)
+            raise InputError(reason, row.place("steps", error.index)) from None
         what_if.append((row.text("name"), tuple(steps)))
     return replace(promises, in_order=tuple(dict.fromkeys(in_order)), what_if=tuple(what_if))
 

@@ -14,6 +14,7 @@ from quorate.errors import InputError
 from quorate.families.kit.cluster import RATES
 from quorate.families.kit.names import rejected
 from quorate.families.kit.origin import Origin
+from quorate.families.kit.steps import why_not_required
 from quorate.families.kit.toml import corrected_toml
 from quorate.families.windows.config import (
     COUNTED,
@@ -259,7 +260,7 @@ def _check_steps(requirements: Requirements, cluster: Cluster) -> None:
             read_steps(steps, cluster)
         except StepError as error:
             path = ("survives", "what_if", index, "steps", error.index)
-            raise RefusedKeyError(path, str(error)) from None
+            raise RefusedKeyError(path, why_not_required(steps, error)) from None
 
 
 def _cluster(values: Table, name: str) -> Cluster:
