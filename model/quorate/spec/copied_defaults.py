@@ -39,16 +39,22 @@ def refuse_copies(spec: type[Spec], names: Collection[str]) -> None:
 def shared_globals(spec: type[Spec], names: Collection[str]) -> Iterator[str]:
     """Yield a global such as `BEAT` in `ttl: q.Const[int] = 3 * BEAT`, if other code reads it."""
     for _, tree in _modules(spec):
-        defaults = [
-            statement.value
-            for statement in _class_statements(spec, tree)
-            if isinstance(statement, ast.Assign | ast.AnnAssign) and statement.value
-            if any(target.id in names for target in _names_in([statement], ast.Store))
-        ]
-        in_defaults = _names_in(defaults, ast.Load)
+        in_defaults = _read_to_define(names, _class_statements(spec, tree))
+        while indirect := _read_to_define({r.id for r in in_defaults}, tree.body) - in_defaults:
+            in_defaults |= indirect
         elsewhere = {read.id for read in _names_in([tree], ast.Load) if read not in in_defaults}
         shared = elsewhere.intersection(read.id for read in in_defaults)
         yield from sorted(shared.difference(vars(builtins)))
+
+
+def _read_to_define(names: Collection[str], statements: Iterable[ast.stmt]) -> set[ast.Name]:
+    values = (
+        statement.value
+        for statement in statements
+        if isinstance(statement, ast.Assign | ast.AnnAssign) and statement.value
+        if any(target.id in names for target in _names_in([statement], ast.Store))
+    )
+    return set(_names_in(values, ast.Load))
 
 
 def _classes(spec: type[Spec]) -> list[type]:

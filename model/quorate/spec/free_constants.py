@@ -44,6 +44,8 @@ class FreeConstants:
     """The values with which CPython searches for traces, if the spec cannot be grounded."""
     unselected: Sequence[str] = field(default=(), compare=False)
     """The safety properties that the user has left out."""
+    skipped_specs: Sequence[str] = field(default=(), compare=False)
+    """The other specs in the file, which lack one of the constants."""
     near_misses: Sequence[NearMiss] = field(default=(), compare=False)
     remarks: Sequence[str] = field(default=(), compare=False)
     stopped: str = field(default="", compare=False)

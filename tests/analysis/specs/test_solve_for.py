@@ -203,16 +203,28 @@ def test_a_copy_of_the_default_is_refused(lease, member):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("default", ["HOLD", *more(["2 * HOLD", "[HOLD][0]"])])
+@pytest.mark.parametrize("default", ["HOLD", "TWICE", *more(["2 * HOLD", "[HOLD][0]"])])
 def test_a_global_that_is_also_in_a_default_is_a_stated_condition(lease, default):
     def conditions(runs):
         path = lease(runs)
         text = path.read_text().replace("[int] = 2", f"[int] = {default}")
-        path.write_text(f"HOLD = 2\n{text}")
+        indirect = "TWICE = 2 * HOLD\n" if default == "TWICE" else ""
+        path.write_text(f"HOLD = 2\n{indirect}{text}")
         return q.check(path, solve_for=["hold", "ttl"]).results[0].condition
 
     assert "HOLD keeps its value" in conditions("self.now < self.hold + HOLD")
     assert "HOLD" not in conditions("self.now < self.hold")
+
+
+@pytest.mark.slow
+def test_the_last_line_names_a_spec_that_was_not_checked(lease):
+    other = "class Other(q.Spec):\n    n: int = 0\n"
+    other += "    @q.action\n    def step(self): self.n = 1\n"
+    other += "    @q.always\n    def zero(self): return self.n == 0\n"
+    path = lease()
+    path.write_text(path.read_text() + other)
+    run = quorate("check", path, "--solve-for", "hold", "-q")
+    assert "; not checked: Other." in " ".join(run.stdout.split())
 
 
 @pytest.mark.parametrize("name", ["now", "holds", "tll", ""])

@@ -41,11 +41,7 @@ def with_conditions(
     texts = [solve_for] if isinstance(solve_for, str) else solve_for
     names = tuple(dict.fromkeys(name.strip() for text in texts for name in text.split(",")))
     solvable = _with_constants(specs, names, config.settings, loaded.source)
-    remarks = [
-        f"{spec.__name__} was not checked, because it lacks one of these constants."
-        for spec in specs
-        if spec not in solvable
-    ]
+    skipped = [spec.__name__ for spec in specs if spec not in solvable]
     for spec in solvable:
         instance = config.settings.instance(spec)
         safety = {claim_name(method.name): method.name for method in instance.with_role(*SAFETY)}
@@ -56,9 +52,9 @@ def with_conditions(
         refuse_copies(spec, names)
         _refuse_uncompiled(instance)
         progress(escaped(f"searching for safe values in {spec.__name__}"))
-        free = FreeConstants(spec.__name__, names, unselected=[*safety], remarks=remarks)
+        free = FreeConstants(spec.__name__, names, unselected=[*safety], skipped_specs=skipped)
         if instance.with_role(Role.END, *LIVENESS):
-            free = replace(free, remarks=[*remarks, "Liveness and deadlocks were not checked."])
+            free = replace(free, remarks=["Liveness and deadlocks were not checked."])
         try:
             settings = solved(spec, config.settings, free, methods, seconds)
         except InputError as error:

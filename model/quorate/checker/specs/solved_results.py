@@ -84,6 +84,8 @@ def solution_remarks(results: Sequence[Result]) -> Iterator[str]:
             "add lemmas that hold for all values."
         )
     yield from free.remarks
+    for name in free.skipped_specs:
+        yield f"{name} was not checked, because it lacks one of these constants."
     scenarios = (result.claim.scenario for result in results if not free.never_safe)
     specs = (scenario for scenario in scenarios if isinstance(scenario, SpecScenario))
     yield from {remark: None for scenario in specs for remark in scenario.unmet_condition}

@@ -548,4 +548,7 @@ def tally(reports: Sequence[Report]) -> str:
     count = sum(len(report.marked(Mark.WARNING)) for report in reports)
     warnings = f" ({number_of(count, 'warning')})" if count else ""
     conditions = "".join({f", if {r.condition}": None for r in results if r.condition})
-    return f"{total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}{bug}"
+    frees = filter(None, (free_in(report.results) for report in reports))
+    skipped = [*{name: None for free in frees for name in free.skipped_specs}]
+    unchecked = escaped(f"; not checked: {enumerated(skipped)}") if skipped else ""
+    return f"{total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}{unchecked}{bug}"
