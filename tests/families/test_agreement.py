@@ -105,6 +105,18 @@ def test_each_setting_of_a_table_is_compared_unless_it_is_declared(module):
             assert not re.search("secret|hidden", note.text)
 
 
+@pytest.mark.parametrize("text", ["50", "600000", "strange"])
+def test_a_harmful_value_in_a_copy_that_is_not_read_prevents_proofs(text):
+    agreement, place = corosync.AGREEMENT, Place("file", 1)
+    names = (pattern.replace("*", "x") for pattern, _ in agreement.table.names())
+    harmful = [name for name in names if agreement.table.touched(name, text)]
+    assert harmful
+    for name in harmful:
+        members = [MemberSettings(member, place, {}) for member in ("ash", "elm")]
+        members.append(MemberSettings("oak", place, {name: (text, place)}))
+        assert [note.id for note in agreement.notes(members)] == [DOUBT], name
+
+
 def changed_defaults():
     """Yield each compared database setting that has a default, with inputs that set it."""
     writers = {
@@ -158,6 +170,7 @@ DIFFERENT = {
     "ring0_addr": (copies(CONF.replace("ring0_addr: 192", "ring0_addr: 193", 1)), DOUBT),
     "mcastport": (copies(in_totem("interface {\nlinknumber: 0\nmcastport: 5500\n}")), DOUBT),
     "netmtu": (copies(in_totem("netmtu: 1400")), WARNING),
+    "merge": (copies(in_totem("merge: 600000")), DOUBT),
     "novelty": (copies(in_totem("novelty: 1")), DOUBT),
     "config_version": (pasted(in_totem("config_version: 7")), DOUBT),
     "totem.key": (

@@ -89,6 +89,13 @@ class Agreement:
         entry = self.table.entry(name)
         return entry is not None and isinstance(entry.effect, Harmless)
 
+    def _may_go_unjudged(self, name: str, text: str | None) -> bool:
+        """Whether a value is harmful, and may be in a copy that the model does not read."""
+        entry = self.table.entry(name)
+        if not (self.reads_one_copy and entry and isinstance(entry.effect, Touches)):
+            return False
+        return text is not None and not entry.effect.allows(text)
+
     def _difference(self, key: str, members: Sequence[MemberSettings]) -> _Difference | None:
         name = key.partition(" of ")[0]
         if not self.is_compared(name):
@@ -102,7 +109,8 @@ class Agreement:
         if not deviating:
             return None
         difference = _Difference(tuple(sorted(deviating)), tuple(usual), "warning")
-        if self.is_essential(name):
+        texts = (own.values[key][0] for own in members if key in own.values)
+        if self.is_essential(name) or any(self._may_go_unjudged(name, text) for text in texts):
             return difference._replace(severity="doubt")
         has_default = name in self.defaults or self.table.default_values(name)
         if self._is_harmless(name) and not has_default and len(holders.keys() - {""}) == 1:
