@@ -184,6 +184,6 @@ def check_entry_fields(reading: Reading, entry: Mapping[str, str], place: Place)
             reading.unknown_status(line, "SENTINEL reply", id="not-ready")
             return
         if not re.fullmatch(_ENTRY_FIELDS[name], text):
-            problem = f"a sentinel reports a {name} that a healthy member does not have"
+            problem = f"a sentinel reports an unhealthy value of {name}"
             reading.unhealthy(line, problem, id="not-ready")
             return
