@@ -330,7 +330,7 @@ def test_a_fixed_size_is_not_proved_without_a_step_in_which_the_compiler_suspect
     claim = claims_of(Settings().instance(AddsTrue))[0]
     [result] = decide_batch([Query(claim, QueryKind.CLAIM)], 3, certify=False)
     assert result.is_undecided
-    assert "no-errors by finish raises" in result.reason
+    assert "finish raises preserves no-errors" in result.reason
 
 
 @pytest.mark.usefixtures("suspecting_an_error")
