@@ -10,8 +10,10 @@ from pathlib import Path
 import pytest
 
 import quorate as q
+from quorate.checker.claim_files import load_specs
 from quorate.checker.specs import solving
 from quorate.engines.arithmetic import races
+from quorate.spec.copied_defaults import shared_globals
 from quorate.spec.free_constants import FreeConstants, init_method
 from tests.cli.running import quorate
 from tests.cli.test_guides import fitted
@@ -203,17 +205,36 @@ def test_a_copy_of_the_default_is_refused(lease, member):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("default", ["HOLD", "TWICE", *more(["2 * HOLD", "[HOLD][0]"])])
-def test_a_global_that_is_also_in_a_default_is_a_stated_condition(lease, default):
-    def conditions(runs):
-        path = lease(runs)
-        text = path.read_text().replace("[int] = 2", f"[int] = {default}")
-        indirect = "TWICE = 2 * HOLD\n" if default == "TWICE" else ""
-        path.write_text(f"HOLD = 2\n{indirect}{text}")
-        return q.check(path, solve_for=["hold", "ttl"]).results[0].condition
+def test_a_global_that_is_also_in_a_default_is_a_stated_condition(lease):
+    path = lease("self.now < self.hold + HOLD")
+    path.write_text("HOLD = 2\n" + path.read_text().replace("[int] = 2", "[int] = 2 * HOLD"))
+    assert "HOLD keeps its value" in q.check(path, solve_for=["hold", "ttl"]).results[0].condition
 
-    assert "HOLD keeps its value" in conditions("self.now < self.hold + HOLD")
-    assert "HOLD" not in conditions("self.now < self.hold")
+
+@pytest.mark.parametrize(
+    ("definitions", "default"),
+    [
+        ("BEAT = 2", "BEAT"),
+        ("BEAT = 2", "abs([BEAT][0])"),
+        ("BEAT = 2\nHOLD = 2 * BEAT", "HOLD"),
+        ("BASE = 2\nHOLD = BASE\nBEAT = 2 * BASE", "HOLD"),
+        ("HOLD, BEAT = 4, 2", "HOLD"),
+        ("BEAT = 2\nif True:\n    HOLD = BEAT", "HOLD"),
+        ("BEAT = 2\nHOLD = 2\nHOLD *= BEAT", "HOLD"),
+        ("BEAT = 2\nTIMES = {}\nTIMES['hold'] = BEAT", "TIMES['hold']"),
+        ("BEAT = 2\ndef beats(OTHER):\n    return OTHER * BEAT", "beats(2)"),
+        ("BEAT = 2\nclass Times:\n    HOLD = BEAT", "Times.HOLD"),
+        ("from lease_times import HOLD\nfrom lease_times import BEAT", "HOLD"),
+    ],
+)
+def test_a_global_is_shared_however_the_default_depends_on_it(lease, definitions, default):
+    path = lease("self.now < BEAT + abs(OTHER)")
+    path.with_name("lease_times.py").write_text("BEAT = 2\nHOLD = 2 * BEAT\n")
+    text = path.read_text().replace("[int] = 2", f"[int] = {default}")
+    path.write_text(f"OTHER = 1\n{definitions}\n{text}")
+    [spec] = load_specs(path)
+    assert [*shared_globals(spec, ["hold"])] == ["BEAT"]
+    assert not [*shared_globals(spec, ["ttl"])]
 
 
 @pytest.mark.slow
