@@ -1,6 +1,5 @@
 """Answers `what-if` for a fault that is repaired after a time, such as "isolate A for 25s"."""
 
-import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -13,11 +12,10 @@ from quorate.checker.objectives import tolerance_of
 from quorate.checker.takeovers import takeover_seconds
 from quorate.errors import InputError, Place
 from quorate.families.kit.names import StepError
-from quorate.families.kit.steps import MOST_CHARACTERS, STEP_KINDS, kind_among, word_and_rest
+from quorate.families.kit.steps import STEP_KINDS, duration_in, kind_among, word_and_rest
 from quorate.report.text.what_if import TimedFault, WhatIf, WhatIfOutcome
 from quorate.text import written
 
-_DURATION = re.compile(r"\sfor\s+(?!good$)(?!.*\sfor\s)(\S.*)", re.IGNORECASE)
 _NOTHING, _REACTS = "nothing happens", "the cluster reacts"
 _REPAIRS = {
     **dict.fromkeys(("isolate", "split", "cut"), "heal"),
@@ -45,7 +43,7 @@ def timed_steps(steps: Sequence[str]) -> TimedSteps | None:
     """Find the step with a duration, if there is one. Raises `InputError` if that is invalid."""
     timed = None
     for index, text in enumerate(map(str.strip, steps)):
-        match = _DURATION.search(text) if len(text) <= MOST_CHARACTERS else None
+        match = duration_in(text)
         if not (match and (kind := _kind(text))):
             continue
         where = f"step {index + 1}, {written(text[:200])!r}"

@@ -194,10 +194,16 @@ def read_steps(texts: Sequence[str], cluster: Cluster) -> list[Step]:
     return follow(texts, start, lambda last, text: read_step(text, cluster, last.after))
 
 
+def duration_in(step: str) -> re.Match[str] | None:
+    """Find the end of a step such as "isolate A for 25s". The match's group is the duration."""
+    pattern = r"(?i)\sfor\s++(?!good$)(?!.*\sfor\s)(\S.*)"
+    return re.search(pattern, step) if len(step) <= MOST_CHARACTERS else None
+
+
 def why_not_required(texts: Sequence[str], error: StepError) -> str:
     """Explain an error in the steps of a requirement. Only `what-if` accepts a duration."""
     step = texts[error.index] if error.index < len(texts) else ""
-    if re.search(r"(?i)\sfor\s++[\d.]++\s*+[a-z]++\s*+$", step):
+    if duration_in(step.strip()):
         return "a required step cannot have a duration; remove it, or use objectives.ride_out"
     return str(error)
 
