@@ -3,13 +3,14 @@
 import ast
 import pkgutil
 from importlib import import_module
+from itertools import product
 from pathlib import Path
 
 import pytest
 
 from quorate import families
 from quorate.errors import Place
-from quorate.families.kit.settings import Entry, Modelled, SettingsTable
+from quorate.families.kit.settings import Entry, Modelled, SettingsTable, Touches
 from quorate.families.kit.value_types import choice
 
 PLACE = Place("some.conf", 3)
@@ -48,6 +49,17 @@ def test_each_type_accepts_its_good_examples_and_reports_its_bad_ones():
             kind = table.type_of(name)
             reported = {text for text in (*kind.good, *kind.bad) if read(table, name, text)[1]}
             assert reported == {*kind.bad}, name
+
+
+def test_no_spelling_makes_a_harmful_number_harmless():
+    entries = (entry for table in tables() for entry in table.entries)
+    tuned = [own for own in entries if isinstance(own.effect, Touches) and own.effect.harmless_form]
+    spellings = ["{:+}", "{:012}", " {}", "{} ", "{}.0", "{:#x}", "{:e}", "'{}'"]
+    assert len(tuned) > 8
+    for entry, number in product(tuned, [-1, 0, 1, 50, 499, 600, 60_000, 999_999]):
+        if not entry.effect.allows(str(number)):
+            texts = (spelling.format(number) for spelling in spellings)
+            assert not [*filter(entry.effect.allows, texts)], entry.names
 
 
 def test_an_invalid_value_is_rejected_or_replaced_but_never_repeated():

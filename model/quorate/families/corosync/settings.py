@@ -106,8 +106,8 @@ SETTINGS = SettingsTable[Literal["all"]](
             _PACE,
         ),
         # T8: a minute or more between attempts to merge, or frames of under 500 bytes.
-        Entry("totem.merge", Touches("all", harmless_form=r"(?![6-9]\d{4}|\d{6}).*")),
-        Entry("totem.netmtu", Touches("all", harmless_form=r"(?!([1-9]\d?|[1-4]\d\d)$).*")),
+        Entry("totem.merge", Touches("all", harmless_form=r"\+?0*[1-5]?\d{1,4}")),
+        Entry("totem.netmtu", Touches("all", harmless_form=r"\+?0*(0|[5-9]\d\d|[1-9]\d{3,8})")),
         Entry("totem.token_warning", _PACE, since=(3,)),
         Entry(within("totem", "keyfile key ip_version block_unlisted_ips"), _OWN_NETWORK),
         Entry(

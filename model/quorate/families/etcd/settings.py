@@ -92,8 +92,8 @@ SETTINGS = SettingsTable[Claims](
         Entry("host-whitelist", Touches(SURVIVAL, ("", "*")), since=(3, 4)),
         # These options can lock out clients or peers (E21).
         Entry("ca-file peer-ca-file", Touches(SURVIVAL, ("",)), removed=(3, 4)),
-        Entry("max-txn-ops", Touches(SURVIVAL, harmless_form=r"(?!\d$).*")),
-        Entry("max-concurrent-streams", Touches(SURVIVAL, harmless_form=r"(?![1-9]$).*"), (3, 4)),
+        Entry("max-txn-ops", Touches(SURVIVAL, harmless_form=r"[1-9]\d+")),
+        Entry("max-concurrent-streams", Touches(SURVIVAL, ("0",), r"[1-9]\d+"), (3, 4)),
         Entry("unsafe-no-fsync", Touches(ALL, ("false",)), since=(3, 4)),
         Entry("proxy", Touches(ALL, ("off", "false")), removed=(3, 6)),
         Entry(

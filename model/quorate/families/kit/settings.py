@@ -92,7 +92,8 @@ class Harmless:
 class Touches(Generic[S]):
     """Marks a setting that makes the `claims` UNKNOWN, unless its lowercase value is `harmless`.
 
-    So are the values that match the regular expression `harmless_form`.
+    So are the values that match the regular expression `harmless_form`. It must list what is
+    harmless rather than exclude what is harmful, because a number has many spellings.
     """
 
     claims: S

@@ -43,6 +43,8 @@ STORES: Mapping[str, Dcs] = {
 }
 """The DCS that each section of patroni.yml selects, apart from etcd."""
 
+_A_SECOND_OR_MORE = r"[1-9]\d*(\.\d+)? ?(s|min|h|d)|[1-9]\d{3,} ?ms"
+
 PARAMETERS = SettingsTable[Claims](
     "PostgreSQL parameter",
     WRITES,
@@ -58,14 +60,17 @@ PARAMETERS = SettingsTable[Claims](
         Entry("default_transaction_read_only", Touches(SURVIVAL, OFF)),
         Entry("recovery_min_apply_delay", Touches(WRITES, ("0",))),
         # G4: no replies to the primary, no limit on a paused replay, or a timeout below a second.
-        Entry("wal_receiver_status_interval", Touches(SURVIVAL, harmless_form=r"(?!0 ?[a-z]*$).*")),
+        Entry(
+            "wal_receiver_status_interval",
+            Touches(SURVIVAL, harmless_form=rf"[1-9]\d*|{_A_SECOND_OR_MORE}"),
+        ),
         Entry(
             "max_standby_streaming_delay max_standby_archive_delay",
-            Touches(SURVIVAL, harmless_form="(?!-).*"),
+            Touches(SURVIVAL, harmless_form=r"\d.*"),
         ),
         Entry(
             "wal_receiver_timeout tcp_user_timeout",
-            Touches(SURVIVAL, harmless_form=r"(?![1-9]\d{0,2} ?(ms|us)?$).*"),
+            Touches(SURVIVAL, harmless_form=rf"0 ?[a-z]*|[1-9]\d{{3,}}|{_A_SECOND_OR_MORE}"),
         ),
         Entry(
             "listen_addresses port cluster_name wal_level hot_standby max_* track_* wal_*",

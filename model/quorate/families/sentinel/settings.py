@@ -161,8 +161,11 @@ SETTINGS = SettingsTable[Claims](
         ),
         # A replica that evicts keys diverges, and a long delay holds up its full resync (R10).
         Entry("replica-ignore-maxmemory", Touches(DATA, ("yes",))),
-        Entry("repl-diskless-sync-delay", Touches(SURVIVAL, harmless_form=r"(?!\d{3,}$).*")),
-        Entry("maxmemory-clients", Touches(SURVIVAL, (), r"(?![1-9](\d{,5}|\d{,2}k)b?$).*")),
+        Entry("repl-diskless-sync-delay", Touches(SURVIVAL, harmless_form=r"\d\d?")),
+        Entry(
+            "maxmemory-clients",
+            Touches(SURVIVAL, harmless_form=r"\d+%|0[kmg]?b?|[1-9](\d{6,}|\d{3,}k|\d*[mg])b?"),
+        ),
         Entry(within("sentinel", "config-epoch leader-epoch current-epoch"), Modelled("R10", TEXT)),
         Entry("cluster-enabled", Touches(WRITES, ("no",))),
         # In this mode, a master neither expires nor evicts keys, so it may run out of memory.
