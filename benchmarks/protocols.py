@@ -98,9 +98,8 @@ def is_compiled(file: Path) -> bool:
 
 
 def compiled_examples() -> list[Path]:
-    """Without the spec of Windows, which has too many states to count them, and the bakery, whose
-    unbounded numbers do not fit in a circuit."""
+    """Without the spec of Windows, which has too many states to count them, and the bakery and the
+    watchdog, whose unbounded numbers do not fit in a circuit."""
+    left_out = ("bakery", "watchdog", "windows_2008")
     files = sorted(SPECS.glob("*.py"))
-    return [
-        file for file in files if file.stem not in ("bakery", "windows_2008") and is_compiled(file)
-    ]
+    return [file for file in files if file.stem not in left_out and is_compiled(file)]

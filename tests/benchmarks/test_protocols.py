@@ -3,13 +3,21 @@
 import re
 import sys
 from dataclasses import replace
+from itertools import islice
 from pathlib import Path
 
 import pytest
 
 import quorate as q
 from benchmarks.peer_runs import Bench, missing
-from benchmarks.protocols import CLASSICS, OWN_SPECS, PROTOCOLS, SPECS, is_compiled
+from benchmarks.protocols import (
+    CLASSICS,
+    OWN_SPECS,
+    PROTOCOLS,
+    SPECS,
+    compiled_examples,
+    is_compiled,
+)
 from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.claim_files import load_specs
 from quorate.spec.interpreter import Interpreter
@@ -86,6 +94,14 @@ def test_tlc_counts_as_many_states_as_quorate_at_a_small_size(protocol, tmp_path
 def test_a_spec_with_refinement_is_not_compiled_and_two_phase_commit_is():
     assert not is_compiled(SPECS / "outbox.py")
     assert is_compiled(SPECS / "two_phase.py")
+
+
+@pytest.mark.slow
+def test_the_examples_whose_states_are_counted_have_few_states():
+    for file in compiled_examples():
+        sizes = {sort.__name__: 2 for sort in instance_of(file, None, None, None).sorts}
+        states = Interpreter(instance_of(file, None, sizes, None)).reachable()
+        assert next(islice(states, 1000, None), None) is None, file.stem
 
 
 def test_two_changes_of_members_in_different_terms_overwrite_a_commit():
