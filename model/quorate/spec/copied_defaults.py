@@ -1,7 +1,6 @@
 """Finds the places where a spec would still use the default of a constant that is solved for."""
 
 import ast
-import builtins
 import re
 from collections.abc import Collection, Iterable, Iterator
 
@@ -9,8 +8,6 @@ from quorate.errors import InputError, Place
 from quorate.spec.instance import place_of
 from quorate.spec.language import Spec
 from quorate.spec.reading import file_text, is_users, parsed
-
-_Definition = ast.FunctionDef | ast.ClassDef
 
 
 def refuse_copies(spec: type[Spec], names: Collection[str]) -> None:
@@ -38,55 +35,26 @@ def refuse_copies(spec: type[Spec], names: Collection[str]) -> None:
             raise InputError(reason, Place(file, copies[0].lineno))
 
 
-def shared_globals(spec: type[Spec], names: Collection[str]) -> Iterator[str]:
-    """Yield a global such as `BEAT` in `ttl: q.Const[int] = 3 * BEAT`, if other code reads it."""
+def computed_defaults(spec: type[Spec], names: Collection[str]) -> Iterator[str]:
+    """Yield a condition for each default such as `ttl: q.Const[int] = 3 * BEAT`.
+
+    The proof frees `ttl` alone. Editing `BEAT` would also change any other code that depends on it.
+    """
     for _, tree in _modules(spec):
-        defaults = (
-            statement.value
-            for statement in _class_statements(spec, tree)
-            if isinstance(statement, ast.Assign | ast.AnnAssign) and statement.value
-            if any(target.id in names for target in _names_in([statement], ast.Store))
-        )
-        in_defaults = set(_names_in(defaults, ast.Load))
-        libraries = (name for name, source in _imports(tree) if not is_users(source))
-        ignored = {*vars(builtins), *libraries, *(cls.__name__ for cls in _classes(spec))}
-        related = _related_globals({read.id for read in in_defaults}, tree, ignored)
-        definitions = (node for node in ast.walk(tree) if isinstance(node, _Definition))
-        elsewhere = set(_names_in(definitions, ast.Load)) - in_defaults
-        yield from sorted(related.intersection(read.id for read in elsewhere))
+        for statement in _class_statements(spec, tree):
+            for targets, value in _assignments(statement):
+                if _names_in([value], ast.Load):
+                    for name in sorted(targets.intersection(names)):
+                        yield f"{name} is set directly rather than through {ast.unparse(value)}"
 
 
-def _related_globals(names: set[str], module: ast.Module, ignored: set[str]) -> set[str]:
-    """The globals that a user might change together with these."""
-    links = [*_links(module)]
-    related: set[str] = set()
-    while found := names - related - ignored:
-        related |= found
-        names = {name for sources, targets in links if sources & found for name in targets}
-    return related
-
-
-def _links(module: ast.Module) -> Iterator[tuple[set[str], set[str]]]:
-    """Yield pairs of sets of globals. Each of the first is related to all of the second."""
-    imported = {name for name, source in _imports(module) if is_users(source)}
-    yield imported, imported
-    for statement in module.body:
-        read = {name.id for name in _names_in([statement], ast.Load)}
-        assigned = {name.id for name in _names_in([statement], ast.Store)}
-        if isinstance(statement, _Definition):
-            parameters = {node.arg for node in ast.walk(statement) if isinstance(node, ast.arg)}
-            yield {statement.name}, read - assigned - parameters
-        else:
-            yield read | assigned, read | assigned
-
-
-def _imports(module: ast.Module) -> Iterator[tuple[str, str]]:
-    """Yield each imported name with the module that it comes from."""
-    for node in ast.walk(module):
-        if isinstance(node, ast.Import | ast.ImportFrom):
-            for alias in node.names:
-                source = getattr(node, "module", None) or alias.name
-                yield alias.asname or alias.name.partition(".")[0], source
+def _assignments(node: ast.AST) -> Iterator[tuple[set[str], ast.expr]]:
+    """Yield the names and the value of each assignment outside a function."""
+    if isinstance(node, ast.Assign | ast.AnnAssign | ast.AugAssign) and node.value:
+        yield {target.id for target in _names_in([node], ast.Store)}, node.value
+    elif not isinstance(node, ast.FunctionDef):
+        for child in ast.iter_child_nodes(node):
+            yield from _assignments(child)
 
 
 def _classes(spec: type[Spec]) -> list[type]:

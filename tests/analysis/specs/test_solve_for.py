@@ -13,7 +13,7 @@ import quorate as q
 from quorate.checker.claim_files import load_specs
 from quorate.checker.specs import solving
 from quorate.engines.arithmetic import races
-from quorate.spec.copied_defaults import shared_globals
+from quorate.spec.copied_defaults import computed_defaults
 from quorate.spec.free_constants import FreeConstants, init_method
 from tests.cli.running import quorate
 from tests.cli.test_guides import fitted
@@ -205,36 +205,34 @@ def test_a_copy_of_the_default_is_refused(lease, member):
 
 
 @pytest.mark.slow
-def test_a_global_that_is_also_in_a_default_is_a_stated_condition(lease):
+def test_a_computed_default_is_a_stated_condition(lease):
     path = lease("self.now < self.hold + HOLD")
     path.write_text("HOLD = 2\n" + path.read_text().replace("[int] = 2", "[int] = 2 * HOLD"))
-    assert "HOLD keeps its value" in q.check(path, solve_for=["hold", "ttl"]).results[0].condition
+    condition = q.check(path, solve_for=["hold", "ttl"]).results[0].condition
+    assert "hold is set directly rather than through 2 * HOLD" in condition
 
 
+@pytest.mark.parametrize("is_inherited", [False, True])
 @pytest.mark.parametrize(
-    ("definitions", "default"),
+    ("statement", "formula"),
     [
-        ("BEAT = 2", "BEAT"),
-        ("BEAT = 2", "abs([BEAT][0])"),
-        ("BEAT = 2\nHOLD = 2 * BEAT", "HOLD"),
-        ("BASE = 2\nHOLD = BASE\nBEAT = 2 * BASE", "HOLD"),
-        ("HOLD, BEAT = 4, 2", "HOLD"),
-        ("BEAT = 2\nif True:\n    HOLD = BEAT", "HOLD"),
-        ("BEAT = 2\nHOLD = 2\nHOLD *= BEAT", "HOLD"),
-        ("BEAT = 2\nTIMES = {}\nTIMES['hold'] = BEAT", "TIMES['hold']"),
-        ("BEAT = 2\ndef beats(OTHER):\n    return OTHER * BEAT", "beats(2)"),
-        ("BEAT = 2\nclass Times:\n    HOLD = BEAT", "Times.HOLD"),
-        ("from lease_times import HOLD\nfrom lease_times import BEAT", "HOLD"),
+        ("hold = BEAT", "BEAT"),
+        ("hold: q.Const[int] = abs([BEAT][0])", "abs([BEAT][0])"),
+        ("hold, _other = BEAT, 1", "(BEAT, 1)"),
+        ("if True: hold = 2 * BEAT", "2 * BEAT"),
+        ("def _limit(self): hold = BEAT; return hold", None),
+        ("hold = 2 * 3", None),
     ],
 )
-def test_a_global_is_shared_however_the_default_depends_on_it(lease, definitions, default):
-    path = lease("self.now < BEAT + abs(OTHER)")
-    path.with_name("lease_times.py").write_text("BEAT = 2\nHOLD = 2 * BEAT\n")
-    text = path.read_text().replace("[int] = 2", f"[int] = {default}")
-    path.write_text(f"OTHER = 1\n{definitions}\n{text}")
+def test_a_computed_default_is_found_in_any_file(lease, statement, formula, is_inherited):
+    path = lease(members=statement)
+    path.write_text("BEAT = 2\n" + path.read_text())
+    if is_inherited:
+        path = path.with_name("longer.py")
+        path.write_text("from lease import *\nclass Longer(Lease):\n    ttl = 12\n")
     [spec] = load_specs(path)
-    assert [*shared_globals(spec, ["hold"])] == ["BEAT"]
-    assert not [*shared_globals(spec, ["ttl"])]
+    expected = [f"hold is set directly rather than through {formula}"] if formula else []
+    assert [*computed_defaults(spec, ["hold", "ttl"])] == expected
 
 
 @pytest.mark.slow
