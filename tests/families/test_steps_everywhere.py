@@ -178,6 +178,7 @@ def test_a_failure_that_no_model_has_is_not_guessed():
         (SQL, "reboot SQL1", "does not model this step here"),
         (THREE, "isolate node1 for 5s", "cannot have a duration.*objectives.ride_out"),
         (SQL, "isolate SQL1 for 1m 30s", "cannot have a duration.*objectives.ride_out"),
+        (SQL, "lose-site Room for Backups", "no sites?"),
     ],
 )
 def test_a_promise_refuses_steps_that_its_claim_would_ignore(file, path, step, reason):

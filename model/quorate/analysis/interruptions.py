@@ -12,7 +12,7 @@ from quorate.checker.objectives import tolerance_of
 from quorate.checker.takeovers import takeover_seconds
 from quorate.errors import InputError, Place
 from quorate.families.kit.names import StepError
-from quorate.families.kit.steps import STEP_KINDS, duration_in, kind_among, word_and_rest
+from quorate.families.kit.steps import STEP_KINDS, duration_in, has_time, kind_among, word_and_rest
 from quorate.report.text.what_if import TimedFault, WhatIf, WhatIfOutcome
 from quorate.text import written
 
@@ -43,8 +43,8 @@ def timed_steps(steps: Sequence[str]) -> TimedSteps | None:
     """Find the step with a duration, if there is one. Raises `InputError` if that is invalid."""
     timed = None
     for index, text in enumerate(map(str.strip, steps)):
-        match = duration_in(text)
-        if not (match and (kind := _kind(text))):
+        match, kind = duration_in(text), _kind(text)
+        if not (match and kind and (kind in _REPAIRS or has_time(text))):
             continue
         where = f"step {index + 1}, {written(text[:200])!r}"
         if kind not in _REPAIRS:

@@ -92,8 +92,8 @@ class Harmless:
 class Touches(Generic[S]):
     """Marks a setting that makes the `claims` UNKNOWN, unless its lowercase value is `harmless`.
 
-    So are the values that match the regular expression `harmless_form`. It must list what is
-    harmless rather than exclude what is harmful, because a number has many spellings.
+    A value that matches the regular expression `harmless_form` is harmless too. The expression
+    lists what is harmless instead of excluding what is harmful, as a number has many spellings.
     """
 
     claims: S

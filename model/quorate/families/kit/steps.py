@@ -200,10 +200,16 @@ def duration_in(step: str) -> re.Match[str] | None:
     return re.search(pattern, step) if len(step) <= MOST_CHARACTERS else None
 
 
+def has_time(step: str) -> bool:
+    """Whether a step ends like "for 25s", and not like the name "Files for Sales"."""
+    match = duration_in(step.strip())
+    return bool(match and match[1][0].isdigit())
+
+
 def why_not_required(texts: Sequence[str], error: StepError) -> str:
     """Explain an error in the steps of a requirement. Only `what-if` accepts a duration."""
     step = texts[error.index] if error.index < len(texts) else ""
-    if duration_in(step.strip()):
+    if has_time(step):
         return "a required step cannot have a duration; remove it, or use objectives.ride_out"
     return str(error)
 
