@@ -30,7 +30,17 @@ def test_alternatives_cover_every_path():
 
 
 @pytest.mark.parametrize(
-    ("value", "seconds"), [("60s", 60), ("90 s", 90), ("2min", 120), ("1 min 30 s", 90), (1.5, 1.5)]
+    ("value", "seconds"),
+    [
+        ("60s", 60),
+        ("90 s", 90),
+        ("2min", 120),
+        ("1 min 30 s", 90),
+        ("1 hour 2 minutes 1 second", 3721),
+        ("5ms", 0.005),
+        ("7", 7),
+        (1.5, 1.5),
+    ],
 )
 def test_a_takeover_time_has_several_spellings(value, seconds):
     assert takeover_seconds(value, Place("")) == seconds

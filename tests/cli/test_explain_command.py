@@ -82,7 +82,12 @@ def test_no_entry_is_offered_for_what_cannot_be_accepted(name):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "expected"),
-    [("ipmi-onyl", "did you mean ipmi-only?"), ("rule S99", "did you mean S9?"), ("", "check -v")],
+    [
+        ("ipmi-onyl", "did you mean ipmi-only?"),
+        ("rule S99", "did you mean S9?"),
+        ("", "check -v"),
+        ("ttl", "short-ttl"),
+    ],
 )
 def test_an_unknown_id_is_refused_with_a_suggestion(name, expected):
     assert expected in refused(quorate("explain", name))

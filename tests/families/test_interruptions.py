@@ -130,6 +130,7 @@ def test_a_node_that_rejoins_before_its_watchdog_is_not_reset(seconds, fenced):
         (["crash A for 5s"], "write the repair as a further step"),
         (["isolate D for 5s"], "'D'"),
         (["crash Host for Sales"], "'Host'"),
+        (["crash Host for 2024"], "'Host'"),
         (["freeze A for 5s", "freeze B for 5s"], "only one step"),
         (["isolate A", "isolate B for 5s"], "earlier network fault"),
     ],

@@ -8,8 +8,9 @@ from quorate.errors import InputError
 from quorate.families.glossary import notes, properties, rules
 from quorate.families.glossary.entries import Entry
 from quorate.families.kit.names import nearest
+from quorate.text import enumerated
 
-_LONGEST = 500
+_LONGEST, _SUGGESTED = 500, 5
 _CITATION = re.compile(rf"\(?(?:rules? |pitfalls? )?({rules.IDS})\)?", re.IGNORECASE)
 _TITLE = re.compile(r"([\w%-]+)(\(.*?\))?([a-z-]*)(?: of (.+))?")
 
@@ -58,6 +59,8 @@ def _unknown(name: str) -> InputError:
         *(p for section in properties.sections().values() for p in section.properties),
         *rules.table(),
     ]
-    meant = nearest(name, (other for other in known if "*" not in other))
+    ids = [other for other in dict.fromkeys(known) if "*" not in other]
+    with_word = [other for other in ids if name.lower() in other.split("-")]
+    meant = enumerated(with_word[:_SUGGESTED], "or") if with_word else nearest(name, ids)
     remedy = f"did you mean {meant}?" if meant else "copy an id from the output of check -v"
     return InputError(f"{name!r} is not a built-in property, note or rule; {remedy}")

@@ -57,6 +57,11 @@ _NO_CERTIFICATE = (
     "`quorate check` or `quorate verify` to see whether it holds"
 )
 
+_ONLY_SOLVED = (
+    "it has no certificate for the spec's own values; a certificate from --solve-for does not "
+    "count, so run `quorate check` without that option"
+)
+
 
 @dataclass(frozen=True)
 class Against:
@@ -205,7 +210,8 @@ def _uncertified(
     for claim, gap in claims.uncertified(covered, objected):
         match gap:
             case Gap.MISSING:
-                why = _NO_CERTIFICATE
+                is_solved = against.solved and isinstance(claim.scenario, SpecScenario)
+                why = _ONLY_SOLVED if is_solved else _NO_CERTIFICATE
             case Gap.UNKNOWN:
                 why = f"it is UNKNOWN: {claims.not_asked[claim]}"
             case Gap.NEVER_HAPPENS:

@@ -26,8 +26,13 @@ FaultKind: TypeAlias = Literal[
 TAKEOVER, DATA_LOSS = "takeover-objective", "data-loss-objective"
 RIDE_OUT = "ride-out-objective"
 
-_UNITS = {"": 1, "s": 1, "sec": 1, "ms": 0.001, "m": 60, "min": 60, "h": 3600}
-_NUMBER, _UNIT = r"([0-9]{1,9}(?:\.[0-9]+)?)\s*", "(ms|sec|s|min|m|h)"
+_UNITS = {
+    "ms": 0.001,
+    **dict.fromkeys(("seconds", "second", "sec", "s"), 1),
+    **dict.fromkeys(("minutes", "minute", "min", "m"), 60),
+    **dict.fromkeys(("hours", "hour", "h"), 3600),
+}
+_NUMBER, _UNIT = r"([0-9]{1,9}(?:\.[0-9]+)?)\s*", f"({'|'.join(_UNITS)})"
 TIME_PATTERN = rf"^\s*(?:{_NUMBER}|(?:{_NUMBER}{_UNIT}\s*){{1,3}})$"
 
 
@@ -127,4 +132,4 @@ def takeover_seconds(value: object, place: Place) -> float:
     if not re.match(TIME_PATTERN, str(value)):
         raise InputError('write a time here, such as "90s", "2min" or a number of seconds', place)
     amounts = re.findall(f"{_NUMBER}{_UNIT}?", str(value))
-    return round(sum(float(number) * _UNITS[unit] for number, unit in amounts), 6)
+    return round(sum(float(number) * _UNITS[unit or "s"] for number, unit in amounts), 6)

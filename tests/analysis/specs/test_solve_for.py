@@ -102,7 +102,9 @@ def test_a_certificate_is_rechecked_with_its_condition(lease, tmp_path):
     assert spec["safe_if"] == "hold < ttl and hold >= 1"
     assert [need["constants"] for need in spec["needed"]] == [{"hold": 1, "ttl": 1}]
     assert q.recheck(tmp_path / "o", against=lease()).exit_code == 0
-    assert q.recheck(tmp_path / "o", against=lease(), complete=True).exit_code != 0
+    complete = quorate("recheck", tmp_path / "o", "--against", lease(), "--complete")
+    assert complete.returncode == 1
+    assert "no certificate for the spec's own values" in " ".join(complete.stdout.split())
     assert q.recheck(tmp_path / "o", against=lease(runs="True")).exit_code != 0
 
 

@@ -51,7 +51,7 @@ _LISTED = 8
 
 def one_of(wrong: str, what: str, names: Iterable[str]) -> str:
     """Return the remedy for a name that is not one of `names`."""
-    listed = sorted(names)
+    listed = sorted(set(names))
     if not listed:
         return "declare it, or remove it"
     near = nearest(wrong, listed)

@@ -201,9 +201,9 @@ def duration_in(step: str) -> re.Match[str] | None:
 
 
 def has_time(step: str) -> bool:
-    """Whether a step ends like "for 25s", and not like the name "Files for Sales"."""
+    """Whether a step ends in a time with a unit, unlike the name "Payroll for 2024"."""
     match = duration_in(step.strip())
-    return bool(match and match[1][0].isdigit())
+    return bool(match and match[1][0].isdigit() and match[1][-1].isalpha())
 
 
 def why_not_required(texts: Sequence[str], error: StepError) -> str:

@@ -267,6 +267,8 @@ class WhatIf:
         yield ""
         if verbose:
             yield flowing(family.describe(self.loaded.config))
+        if self.interruption and self.interruption.during:
+            yield "Step by step, if the cluster completes its reaction:"
         yield from map(flowing, self.course)
         yield from warnings(self.loaded)
         yield from (flowing(labelled("only if", text)) for text in self.conditions)
