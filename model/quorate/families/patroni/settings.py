@@ -44,6 +44,7 @@ STORES: Mapping[str, Dcs] = {
 """The DCS that each section of patroni.yml selects, apart from etcd."""
 
 _A_SECOND_OR_MORE = r"[1-9]\d*(\.\d+)? ?(s|min|h|d)|[1-9]\d{3,} ?ms"
+_UP_TO_30_SECONDS = r"0 ?[a-z]*|([12]?\d|30) ?s|([12]?\d{1,4}|30000) ?(ms)?"
 
 PARAMETERS = SettingsTable[Claims](
     "PostgreSQL parameter",
@@ -59,14 +60,14 @@ PARAMETERS = SettingsTable[Claims](
         Entry("fsync full_page_writes", Touches(DATA, ON)),
         Entry("default_transaction_read_only", Touches(SURVIVAL, OFF)),
         Entry("recovery_min_apply_delay", Touches(WRITES, ("0",))),
-        # G4: no replies to the primary, no limit on a paused replay, or a timeout below a second.
+        # G4: no replies to the primary, a long pause of the replay, or a timeout below a second.
         Entry(
             "wal_receiver_status_interval",
             Touches(SURVIVAL, harmless_form=rf"[1-9]\d*|{_A_SECOND_OR_MORE}"),
         ),
         Entry(
             "max_standby_streaming_delay max_standby_archive_delay",
-            Touches(SURVIVAL, harmless_form=r"\d.*"),
+            Touches(SURVIVAL, harmless_form=_UP_TO_30_SECONDS),
         ),
         Entry(
             "wal_receiver_timeout tcp_user_timeout",
