@@ -35,26 +35,37 @@ def refuse_copies(spec: type[Spec], names: Collection[str]) -> None:
             raise InputError(reason, Place(file, copies[0].lineno))
 
 
-def computed_defaults(spec: type[Spec], names: Collection[str]) -> Iterator[str]:
-    """Yield a condition for each default such as `ttl: q.Const[int] = 3 * BEAT`.
+def has_isolated_defaults(spec: type[Spec], names: Collection[str]) -> bool:
+    """Whether editing the defaults of these constants certainly changes nothing else.
 
-    The proof frees `ttl` alone. Editing `BEAT` would also change any other code that depends on it.
+    The proof frees only the constants, as `--const` sets them. Editing `BEAT` in `ttl = 3 * BEAT`
+    would change more, and so would editing `ttl` if any code gets it from the class.
     """
-    for _, tree in _modules(spec):
-        for statement in _class_statements(spec, tree):
-            for targets, value in _assignments(statement):
-                if _names_in([value], ast.Load):
-                    for name in sorted(targets.intersection(names)):
-                        yield f"{name} is set directly rather than through {ast.unparse(value)}"
+    trees = [tree for _, tree in _modules(spec)]
+    if len(trees) != 1:
+        return False
+    [tree] = trees
+    definitions = [node for node in ast.walk(tree) if isinstance(node, ast.ClassDef)]
+    related = {cls.__name__ for cls in _classes(spec)}
+    for definition in sorted(definitions, key=lambda definition: definition.lineno):
+        if any(base.id in related for base in _names_in(definition.bases, ast.Load)):
+            related.add(definition.name)
+    bases = {base for definition in definitions for base in definition.bases}
+    reads = {read.id for read in _names_in([tree], ast.Load) if read not in bases}
+    decorated = {definition.name for definition in definitions if definition.decorator_list}
+    if related & (reads | decorated):
+        return False
+    return not any(_computes(statement, names) for statement in _class_statements(spec, tree))
 
 
-def _assignments(node: ast.AST) -> Iterator[tuple[set[str], ast.expr]]:
-    """Yield the names and the value of each assignment outside a function."""
-    if isinstance(node, ast.Assign | ast.AnnAssign | ast.AugAssign) and node.value:
-        yield {target.id for target in _names_in([node], ast.Store)}, node.value
-    elif not isinstance(node, ast.FunctionDef):
-        for child in ast.iter_child_nodes(node):
-            yield from _assignments(child)
+def _computes(statement: ast.stmt, names: Collection[str]) -> bool:
+    """Whether a statement of a class assigns one of the `names`, and involves another name."""
+    if isinstance(statement, ast.FunctionDef):
+        return False
+    value = statement.value if isinstance(statement, ast.AnnAssign) else None
+    assigned = {target.id for target in _names_in([statement], ast.Store)}
+    involved = assigned | {read.id for read in _names_in([value or statement], ast.Load)}
+    return bool(assigned.intersection(names)) and len(involved) > 1
 
 
 def _classes(spec: type[Spec]) -> list[type]:

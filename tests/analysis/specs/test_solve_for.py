@@ -13,7 +13,7 @@ import quorate as q
 from quorate.checker.claim_files import load_specs
 from quorate.checker.specs import solving
 from quorate.engines.arithmetic import races
-from quorate.spec.copied_defaults import computed_defaults
+from quorate.spec.copied_defaults import has_isolated_defaults
 from quorate.spec.free_constants import FreeConstants, init_method
 from tests.cli.running import quorate
 from tests.cli.test_guides import fitted
@@ -211,30 +211,37 @@ def test_a_computed_default_is_a_stated_condition(lease):
     path = lease("self.now < self.hold + HOLD")
     path.write_text("HOLD = 2\n" + path.read_text().replace("[int] = 2", "[int] = 2 * HOLD"))
     condition = q.check(path, solve_for=["hold", "ttl"]).results[0].condition
-    assert "hold is set directly rather than through 2 * HOLD" in condition
+    assert "the values are set with --const" in condition
 
 
-@pytest.mark.parametrize("is_inherited", [False, True])
 @pytest.mark.parametrize(
-    ("statement", "formula"),
+    ("code", "is_isolated"),
     [
-        ("hold = BEAT", "BEAT"),
-        ("hold: q.Const[int] = abs([BEAT][0])", "abs([BEAT][0])"),
-        ("hold, _other = BEAT, 1", "(BEAT, 1)"),
-        ("if True: hold = 2 * BEAT", "2 * BEAT"),
-        ("def _limit(self): hold = BEAT; return hold", None),
-        ("hold = 2 * 3", None),
+        ("    hold = 2 * 3", True),
+        ("    def _limit(self): hold = BEAT; return hold", True),
+        ("class Broken(Lease, violates='exclusive'): hold = BEAT", True),
+        ("    hold = BEAT", False),
+        ("    hold: q.Const[int] = abs([BEAT][0])", False),
+        ("    hold, _other = BEAT, 1", False),
+        ("    if BEAT: hold = 2", False),
+        ("    hold = _limit = 2", False),
+        ("LIMIT = Lease.hold", False),
+        ("LIMIT = getattr(Lease, 'hold')", False),
+        ("LIMIT = (lambda timers: timers.hold)(Lease)", False),
+        ("class Other(Lease): pass\nclass Third(Other): pass\nLIMIT = Third.hold", False),
+        ("@(lambda cls: cls)\nclass Other(Lease): pass", False),
     ],
 )
-def test_a_computed_default_is_found_in_any_file(lease, statement, formula, is_inherited):
-    path = lease(members=statement)
-    path.write_text("BEAT = 2\n" + path.read_text())
-    if is_inherited:
-        path = path.with_name("longer.py")
-        path.write_text("from lease import *\nclass Longer(Lease):\n    ttl = 12\n")
-    [spec] = load_specs(path)
-    expected = [f"hold is set directly rather than through {formula}"] if formula else []
-    assert [*computed_defaults(spec, ["hold", "ttl"])] == expected
+def test_a_default_is_isolated_only_if_no_other_code_can_share_it(lease, code, is_isolated):
+    path = lease()
+    path.write_text(f"BEAT = 2\n{path.read_text()}{code}\n")
+    assert has_isolated_defaults(load_specs(path)[0], ["hold", "ttl"]) == is_isolated
+
+
+def test_a_default_in_another_file_is_not_isolated(lease):
+    path = lease().with_name("longer.py")
+    path.write_text("from lease import Lease as Base\nclass Longer(Base):\n    ttl = 12\n")
+    assert not has_isolated_defaults(load_specs(path)[0], ["hold"])
 
 
 @pytest.mark.slow
