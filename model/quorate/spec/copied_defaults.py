@@ -62,10 +62,10 @@ def _computes(statement: ast.stmt, names: Collection[str]) -> bool:
     """Whether a statement of a class assigns one of the `names`, and involves another name."""
     if isinstance(statement, ast.FunctionDef):
         return False
-    value = statement.value if isinstance(statement, ast.AnnAssign) else None
+    evaluated = statement.value if isinstance(statement, ast.AnnAssign) else statement
     assigned = {target.id for target in _names_in([statement], ast.Store)}
-    involved = assigned | {read.id for read in _names_in([value or statement], ast.Load)}
-    return bool(assigned.intersection(names)) and len(involved) > 1
+    reads = {read.id for read in _names_in([evaluated] if evaluated else [], ast.Load)}
+    return bool(assigned.intersection(names)) and len(assigned | reads) > 1
 
 
 def _classes(spec: type[Spec]) -> list[type]:

@@ -218,6 +218,7 @@ def test_a_computed_default_is_a_stated_condition(lease):
     ("code", "is_isolated"),
     [
         ("    hold = 2 * 3", True),
+        ("    hold: q.Const[int]", True),
         ("    def _limit(self): hold = BEAT; return hold", True),
         ("class Broken(Lease, violates='exclusive'): hold = BEAT", True),
         ("    hold = BEAT", False),
