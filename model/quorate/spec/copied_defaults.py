@@ -35,14 +35,16 @@ def refuse_copies(spec: type[Spec], names: Collection[str]) -> None:
             raise InputError(reason, Place(file, copies[0].lineno))
 
 
-def has_isolated_defaults(spec: type[Spec], names: Collection[str]) -> bool:
+def has_independent_defaults(spec: type[Spec], names: Collection[str]) -> bool:
     """Whether editing the defaults of these constants certainly changes nothing else.
 
     The proof frees only the constants, as `--const` sets them. Editing `BEAT` in `ttl = 3 * BEAT`
     would change more, and so would editing `ttl` if any code gets it from the class.
     """
     trees = [tree for _, tree in _modules(spec)]
-    if len(trees) != 1:
+    # A metaclass and __init_subclass__ get the class without naming it.
+    has_hook = any(is_users(type(c)) or "__init_subclass__" in vars(c) for c in _classes(spec))
+    if len(trees) != 1 or has_hook:
         return False
     [tree] = trees
     definitions = [node for node in ast.walk(tree) if isinstance(node, ast.ClassDef)]

@@ -13,7 +13,7 @@ import quorate as q
 from quorate.checker.claim_files import load_specs
 from quorate.checker.specs import solving
 from quorate.engines.arithmetic import races
-from quorate.spec.copied_defaults import has_isolated_defaults
+from quorate.spec.copied_defaults import has_independent_defaults
 from quorate.spec.free_constants import FreeConstants, init_method
 from tests.cli.running import quorate
 from tests.cli.test_guides import fitted
@@ -215,7 +215,7 @@ def test_a_computed_default_is_a_stated_condition(lease):
 
 
 @pytest.mark.parametrize(
-    ("code", "is_isolated"),
+    ("code", "is_independent"),
     [
         ("    hold = 2 * 3", True),
         ("    hold: q.Const[int]", True),
@@ -233,16 +233,29 @@ def test_a_computed_default_is_a_stated_condition(lease):
         ("@(lambda cls: cls)\nclass Other(Lease): pass", False),
     ],
 )
-def test_a_default_is_isolated_only_if_no_other_code_can_share_it(lease, code, is_isolated):
+def test_a_default_is_independent_only_if_no_other_code_can_share_it(lease, code, is_independent):
     path = lease()
     path.write_text(f"BEAT = 2\n{path.read_text()}{code}\n")
-    assert has_isolated_defaults(load_specs(path)[0], ["hold", "ttl"]) == is_isolated
+    assert has_independent_defaults(load_specs(path)[0], ["hold", "ttl"]) == is_independent
 
 
-def test_a_default_in_another_file_is_not_isolated(lease):
+@pytest.mark.parametrize(
+    ("helper", "bases"),
+    [
+        ("class Meta(type): pass", "q.Spec, metaclass=Meta"),
+        ("class Mixin:\n    def __init_subclass__(spec): pass", "q.Spec, Mixin"),
+    ],
+)
+def test_a_default_that_a_class_hook_can_read_is_not_independent(lease, helper, bases):
+    path = lease()
+    path.write_text(f"{helper}\n" + path.read_text().replace("(q.Spec)", f"({bases})"))
+    assert not has_independent_defaults(load_specs(path)[0], ["hold"])
+
+
+def test_a_default_in_another_file_is_not_independent(lease):
     path = lease().with_name("longer.py")
     path.write_text("from lease import Lease as Base\nclass Longer(Base):\n    ttl = 12\n")
-    assert not has_isolated_defaults(load_specs(path)[0], ["hold"])
+    assert not has_independent_defaults(load_specs(path)[0], ["hold"])
 
 
 @pytest.mark.slow

@@ -22,7 +22,7 @@ from quorate.errors import InputError, Place
 from quorate.naming import digest
 from quorate.spec.compiler import NotCompiled, Requirement
 from quorate.spec.compiler.slicing import Slice
-from quorate.spec.copied_defaults import has_isolated_defaults
+from quorate.spec.copied_defaults import has_independent_defaults
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
 from quorate.spec.free_constants import FreeConstants
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
@@ -457,7 +457,7 @@ def _declared(instance: SpecInstance, free: FreeConstants) -> Iterator[str]:
             yield f"{type_.low} <= {attribute.name} <= {type_.high}"
     if replace(instance, free=None).with_role(Role.INIT):
         yield "init accepts the values"
-    if not has_isolated_defaults(instance.spec, free.names):
+    if not has_independent_defaults(instance.spec, free.names):
         yield "the values are set with --const"
 
 
