@@ -77,7 +77,6 @@ def steps_by_property(family, config):
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, *more(range(1, TIMES))])
 @pytest.mark.parametrize("kind", [*GENERATORS, "windows"])
-@pytest.mark.sampled
 def test_a_part_is_refuted_exactly_if_what_if_finds_an_outage(tmp_path, kind, seed):
     draw, family = Random(seed), family_named(kind)
     config = {**GENERATORS, "windows": windows}[kind](draw, tmp_path)
@@ -160,7 +159,6 @@ def cover_of(claim):
         ),
     ],
 )
-@pytest.mark.sampled
 def test_each_kind_of_fault_can_be_written_chosen_and_excluded(kind, example):
     loaded = quorate.load(str(resources.files(f"quorate.families.{kind}") / "examples" / example))
     family, config = loaded.family, loaded.config

@@ -144,7 +144,6 @@ def changed_defaults():
                 yield pytest.param(name, write(name, text), write(name, other), id=name)
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize(("name", "same", "changed"), [*changed_defaults()])
 def test_one_member_may_write_a_default_but_no_other_value(tmp_path, name, same, changed):
     assert not differences(quorate.load(same.save(tmp_path / "same")))

@@ -53,7 +53,6 @@ def test_an_unrecognised_file_is_neither_misread_nor_skipped(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ["check three-nodes.toml", "audit . -o out", "init"])
-@pytest.mark.sampled
 def test_a_command_succeeds_and_warns_on_stderr(tmp_path, command):
     shutil.copy(WINDOWS, tmp_path)
     run = in_a_process(*command.split(), cwd=tmp_path)

@@ -68,7 +68,6 @@ def nothing_happens(answer):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("example", ONE_OF_EACH)
-@pytest.mark.sampled
 def test_the_objective_and_what_if_turn_at_the_same_times(write, example):
     loaded = quorate.load(EXAMPLES[example])
     tolerance, node = Estimate(loaded).tolerance, loaded.family.layout(loaded.config).nodes[0].name

@@ -133,7 +133,6 @@ def verdicts_and_fix(loaded):
     "kind", ["corosync", "pacemaker", "etcd", "sentinel", *more(["windows", "proxmox", "patroni"])]
 )
 @law(6, in_sweep=3)
-@pytest.mark.sampled
 def test_the_names_and_the_order_of_nodes_change_no_verdict_or_fix(tmp_path_factory, kind, seed):
     one, other = twins(kind, seed, tmp_path_factory)
     assert verdicts_and_fix(one) == verdicts_and_fix(other)
@@ -192,7 +191,6 @@ def windows_variants(loaded, *additions):
 
 @pytest.mark.parametrize("kind", KINDS)
 @law(2)
-@pytest.mark.sampled
 def test_a_redundant_link_makes_no_total_worse(tmp_path_factory, kind, seed):
     loaded = drawn(kind, Random(seed), tmp_path_factory, has_sites=True)
     family, config, sites = loaded.family, loaded.config, ["East", "West"]
@@ -236,7 +234,6 @@ def without_and_with_copy(kind, loaded, draw):
 # corosync keeps no data, and neither do the resources of the generated Pacemaker clusters.
 @pytest.mark.parametrize("kind", ["windows", "proxmox", "etcd", "patroni", "sentinel"])
 @law(5)
-@pytest.mark.sampled
 def test_a_recovery_copy_makes_no_total_worse(tmp_path_factory, kind, seed):
     draw, pair = Random(seed), ()
     while not pair:

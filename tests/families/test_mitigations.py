@@ -53,7 +53,6 @@ MITIGATIONS = {
 
 
 @pytest.mark.parametrize("family", CLUSTERS)
-@pytest.mark.sampled
 def test_each_further_mitigation_keeps_the_result_or_improves_it(tmp_path_factory, family):
     generate, sizes = CLUSTERS[family]
 

@@ -67,7 +67,6 @@ def assert_no_contradiction(loaded):
 
 
 @pytest.mark.parametrize("files", CASES)
-@pytest.mark.sampled
 def test_the_inputs_of_the_tests_and_proofs(files):
     clusters = []
     with chdir(ROOT), suppress(quorate.InputError):

@@ -50,7 +50,6 @@ def test_patroni_has_one_assumption_about_lag(step, opening):
         ),
     ],
 )
-@pytest.mark.sampled
 @pytest.mark.usefixtures("without_fixes")
 def test_the_headline_names_the_fault(name, steps, words):
     printed = run("check", str(INCIDENTS / name), "--property", f"survives-steps({steps})").stdout

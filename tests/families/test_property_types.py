@@ -59,7 +59,6 @@ def test_a_property_is_doubted_as_properties_that_exist(name):
         for note_id in [*cases][:2]
     ],
 )
-@pytest.mark.sampled
 def test_a_copy_under_another_name_keeps_the_doubt(tmp_path, package, note_id, expected):
     effect, title = expected
     folder = tmp_path / "cluster"

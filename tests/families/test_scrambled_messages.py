@@ -59,9 +59,8 @@ def checked(path):
     return report.exit_code, {r.title: (r.verdict, r.condition) for r in report.results}
 
 
-@pytest.mark.parametrize("name", one_in(18, DEPLOYMENTS))
+@pytest.mark.parametrize("name", one_in(54, DEPLOYMENTS))
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_a_deployment_keeps_its_verdicts(name):
     in_any_wording(lambda: checked(TESTS / "testdata" / name))
 
@@ -75,7 +74,6 @@ def test_a_deployment_keeps_its_verdicts(name):
         pytest.param(fixture("formation/one-voter-and-a-script"), 1, id="start script"),
     ],
 )
-@pytest.mark.sampled
 @pytest.mark.usefixtures("without_fixes")
 def test_the_cause_of_a_doubt_decides_whether_too_few_voters_fail(tmp_path, given, exit_code):
     path = given.save(tmp_path)

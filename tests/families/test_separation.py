@@ -15,7 +15,6 @@ OTHERS = ("patroni-synchronous", "sentinel-three-hosts", "proxmox-ceph", "proxmo
 
 
 @pytest.mark.parametrize("example", [*QUICK, *more(OTHERS)])
-@pytest.mark.sampled
 def test_the_arrow_points_at_a_shared_host_and_the_fix_leaves_it(tmp_path, monkeypatch, example):
     monkeypatch.chdir(tmp_path)
     quorate("init", example)

@@ -64,7 +64,6 @@ def unproved(loaded):
         ('accept = [{ property = "no-split-brain" }]', "missing"),
     ],
 )
-@pytest.mark.sampled
 def test_a_bad_setting_is_refused_with_its_line(load, family, settings, message):
     with pytest.raises(InputError, match=rf"settings\.toml:2: .*({message})"):
         load(family, f"# Ours\n{settings}\n")
@@ -93,7 +92,6 @@ ACCEPT = 'accept = [{ property = "survives-crash(1)", reason = "a test", availab
         (ACCEPT, "unread-key", None, ""),
     ],
 )
-@pytest.mark.sampled
 def test_a_setting_that_means_nothing_never_passes(load, family, settings, *, note, title, reason):
     """Releases accepted these files, except on Windows."""
     if family == "windows":
@@ -184,7 +182,6 @@ WINDOWS = 'nodes = ["A", "B", "C"]\nversion = "2008"\n[quorum]\nmode = "node-maj
     ],
     ids=["corosync", "windows"],
 )
-@pytest.mark.sampled
 def test_a_listed_property_fails_the_check_and_gets_a_fix(cluster, tmp_path):
     cluster.save(tmp_path)
     report = quorate.check(tmp_path)

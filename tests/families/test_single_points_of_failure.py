@@ -132,7 +132,6 @@ SEEDS = {
 @pytest.mark.parametrize(
     ("kind", "seed"), [*SEEDS.items(), *more(product(SEEDS, range(12, 11 + TIMES)))]
 )
-@pytest.mark.sampled
 def test_check_reports_each_single_point_of_failure(tmp_path, monkeypatch, kind, seed):
     monkeypatch.setattr(availability, "MOST_SETS", 0)  # Single faults are always tried.
     draw, points = Random(seed), []

@@ -281,7 +281,6 @@ def test_the_undo_of_a_moved_qdevice_names_its_present_host(file, tool, form):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [QDEVICE, EXAMPLES["proxmox-pair"], DRBD], ids=lambda p: p.stem)
-@pytest.mark.sampled
 def test_random_steps_get_an_answer_or_a_sentence(file, path):
     loaded, rng, answered = quorate.load(path), random.Random(1), 0
     a, b = loaded.family.cluster_of(loaded.config).names

@@ -100,7 +100,6 @@ def test_larger_sizes_are_searched_with_a_larger_capacity_if_there_is_no_proof(w
 
 @networks
 @pytest.mark.parametrize("role", ["always", "eventually_always"])
-@pytest.mark.sampled
 def test_a_larger_capacity_gives_a_counterexample_that_replays(write, options, role):
     path = write(SHOP, options=options, role=role, holds="self.stock >= 0")
     assert "with network_capacity = 3" in check(path).stdout.splitlines()[-1]
@@ -151,7 +150,6 @@ VACUOUS = [
 
 @compiled_or_not
 @pytest.mark.parametrize("case", CASES, ids=str)
-@pytest.mark.sampled
 def test_properties_hold_within_a_constraint(write, extra, case):
     role, after, holds, passes = case
     path = write(COUNTER, extra=extra, role=role, after=after, holds=holds)

@@ -140,7 +140,6 @@ def holds_in_every_engine(model):
 @pytest.mark.newest
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
-@pytest.mark.sampled
 def test_every_engine_gives_the_expected_verdict(name):
     body, expected = CASES[name]
     assert holds_in_every_engine(model_of(body)) == expected

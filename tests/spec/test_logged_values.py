@@ -93,7 +93,6 @@ def written_logs(spec, folder):
 
 
 @pytest.mark.parametrize(("type_", "start", "value", "other"), VALUES, ids=[v[0] for v in VALUES])
-@pytest.mark.sampled
 def test_a_written_run_fits_only_its_own_spec(type_, start, value, other, tmp_path):
     own, different = assigning(type_, start, value), assigning(type_, start, other)
     for log in written_logs(own, tmp_path):

@@ -471,7 +471,6 @@ def short_walks(monkeypatch):
         *(CountsLiveNodes, ChoosesAnEntry, Broadcasts, OwnNetworkDelivers, AnswersClients),
     ],
 )
-@pytest.mark.sampled
 def test_a_slip_is_reported_at_its_line(spec):
     (note,) = observation(spec).notes
     assert linecache.getline(__file__, note.place.line).endswith(f"# {note.id}\n")
@@ -486,7 +485,6 @@ def test_a_slip_is_reported_at_its_line(spec):
         *(ResetsAtRestart, ReloadsAtRestart, RecoversLater, CrashStop, Grows),
     ],
 )
-@pytest.mark.sampled
 def test_a_healthy_twin_is_quiet(spec):
     assert observation(spec).notes == []
 

@@ -257,7 +257,6 @@ KINDS = [pytest.param("action", marks=pytest.mark.newest), "process"]
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("body", PICKS)
-@pytest.mark.sampled
 def test_a_pick_is_refused(write, body, kind):
     assert_refused(write(body, kind=kind))
 
@@ -265,7 +264,6 @@ def test_a_pick_is_refused(write, body, kind):
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("body", RUN_ONCE + REPEATED)
-@pytest.mark.sampled
 def test_order_free_code_is_proved(write, body, kind):
     assert_proved(write(body, kind=kind))
 

@@ -120,7 +120,6 @@ def test_a_log_costs_no_proof_and_the_certificates_are_confirmed(tmp_path):
         {"more": "@q.refines(Door)\n    def door(self): return {'busy': bool(self.inside)}"},
     ],
 )
-@pytest.mark.sampled
 def test_an_invariant_is_proved_while_omitted_code_is_only_searched(tmp_path, parts):
     code, results = checked(tmp_path, lock(**parts))
     assert (code, results["alone"]["verdict"], results["no-errors"]["verdict"]) == (
@@ -132,7 +131,6 @@ def test_an_invariant_is_proved_while_omitted_code_is_only_searched(tmp_path, pa
 
 
 @pytest.mark.parametrize("size", [4, 11])
-@pytest.mark.sampled
 def test_a_bug_at_a_larger_size_is_found_and_replayed(tmp_path, size):
     text = lock(guard="node not in self.events", record="self.events.append(node)", breaks_at=size)
     code, results = checked(tmp_path, text, "--timeout", "8")
@@ -165,7 +163,6 @@ def test_a_log_that_grows_forever_does_not_prevent_a_proof_at_a_fixed_size(tmp_p
         "q.require(sum(1 for _ in self.line) < 3)",
     ],
 )
-@pytest.mark.sampled
 def test_a_proof_names_the_length_that_a_guard_enforces(tmp_path, guard):
     _, results = checked(tmp_path, LINE.format(guard=guard))
     assert results["all-seated"]["verdict"] == "proved on condition"

@@ -178,8 +178,7 @@ def block(random, depth, jumps=()):
     return "\n".join(statement() for _ in range(random.randint(1, 2)))
 
 
-@pytest.mark.parametrize("seed", one_in(5, range(20)))
-@pytest.mark.sampled
+@pytest.mark.parametrize("seed", one_in(20, range(20)))
 def test_random_processes_are_compiled_faithfully(seed):
     check_compiled(f"{block(Random(seed), 2)}\nyield\nself.n = a + b", 60)
 

@@ -3,7 +3,6 @@
 import pytest
 
 from tests.cli.running import quorate, sentence
-from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.newest, pytest.mark.slow]
 
@@ -93,7 +92,7 @@ MISTAKES = [
 ]
 
 
-@pytest.mark.parametrize(("body", "result", "reason"), one_in(2, MISTAKES))
+@pytest.mark.parametrize(("body", "result", "reason"), MISTAKES)
 @pytest.mark.parametrize(
     "words", [("check", "--jobs", "1"), ("simulate", "--spec", "Work", "--runs", "20")]
 )

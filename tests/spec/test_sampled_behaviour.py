@@ -55,7 +55,6 @@ def test_too_many_orders_are_unknown(tmp_path, letters, code):
         ("self.receive(Note(True)); self.bad = self.receive(Note(True)) in self.in_flight()", 1),
     ],
 )
-@pytest.mark.sampled
 def test_hidden_behaviour_does_not_pass(tmp_path, step, code):
     assert check(tmp_path, step).returncode == code
 

@@ -197,7 +197,6 @@ def check(request, tmp_path):
 
 
 @pytest.mark.parametrize(("reason", "body"), [(r, b) for r, own in SLIPS.items() for b in own])
-@pytest.mark.sampled
 def test_a_slip_is_refused(check, reason, body):
     with pytest.raises(InputError) as refusal:
         check(body)
@@ -205,6 +204,5 @@ def test_a_slip_is_refused(check, reason, body):
 
 
 @pytest.mark.parametrize("body", CORRECT)
-@pytest.mark.sampled
 def test_correct_code_is_accepted(check, body):
     assert check(body) is None

@@ -21,7 +21,6 @@ FOLDER = Path(__file__).parents[1] / "testdata" / "tla_examples"
         ("span_tree", 1236, {"settles", "no-deadlock", "no-errors"}),
     ],
 )
-@pytest.mark.sampled
 def test_state_counts_and_verdicts(name, states, proved):
     path = str(FOLDER / f"{name}.py")
     assert f": {states} distinct states." in quorate("graph", path).stdout

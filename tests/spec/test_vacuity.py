@@ -155,7 +155,6 @@ def result_of(path):
         ({"arrives": "self.urgent"}, "in a state (urgent = False, queued = True"),
     ],
 )
-@pytest.mark.sampled
 def test_a_vacuous_proof_is_unknown(tmp_path, extra, parts, reason):
     result = result_of(write(tmp_path, extra=extra, **parts))
     assert result.verdict == "unknown"
@@ -204,7 +203,6 @@ TWINS = {
 
 
 @pytest.mark.parametrize("name", TWINS)
-@pytest.mark.sampled
 def test_the_fair_actions_must_reach_the_goal_from_every_waiting_state(tmp_path, name):
     broken, healthy = TWINS[name]
     result = result_of(write(tmp_path, **broken))
@@ -217,7 +215,6 @@ def test_the_fair_actions_must_reach_the_goal_from_every_waiting_state(tmp_path,
 @pytest.mark.parametrize(
     ("works", "verdict"), [("self.reachable", "unknown"), ("True", "proved on condition")]
 )
-@pytest.mark.sampled
 def test_endless_retries_to_an_unreachable_peer_do_not_pass(tmp_path, text, works, verdict):
     path = tmp_path / "spec.py"
     path.write_text(text.format(works=works))

@@ -33,7 +33,6 @@ from quorate.spec.interpreter import Interpreter
 from quorate.system import Proved, Refuted
 from tests.cli import running
 from tests.families.corosync.clusters import FFSPLIT, LMS, cluster, status, write
-from tests.sweeping import one_in
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 
@@ -79,7 +78,6 @@ def rooms(device_site, **more):
     ],
     ids=lambda value: getattr(value, "description", value),
 )
-@pytest.mark.sampled
 def test_options_that_can_split_a_cluster_are_found_and_the_others_proved(config, is_safe):
     assert holds(config, "no-split-brain") == is_safe
 
@@ -87,28 +85,25 @@ def test_options_that_can_split_a_cluster_are_found_and_the_others_proved(config
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("config", "name", "expected"),
-    one_in(
-        2,
-        [
-            (cluster([2, 1]), "survives-crash(1)", False),
-            (cluster([2, 1]), "survives-partition(1)", True),
-            (cluster(4), "survives-crash(2)", False),
-            (cluster(4, **STANDING), "survives-crash(2)", True),
-            (cluster(3, expected_votes=7), "survives-crash(1)", False),
-            (cluster(2, device=Device(on_node="a")), "survives-crash(1)", False),
-            (cluster(2, device=Device(votes=None)), "survives-crash(1)", False),
-            (cluster(2, device=FFSPLIT), "survives-witness-then-reboot", False),
-            (cluster(3, device=LMS), "survives-crash(2)", True),
-            (rooms("East"), "survives-site(1)", False),
-            (cluster(12, device=FFSPLIT), "survives-partition(1)", True),
-            (cluster(12, device=Device(reached_by=("a",))), "survives-partition(1)", False),
-            (
-                cluster(3, promises=Promises(what_if=(("x", ("crash a", "crash b")),))),
-                "survives-steps(x)",
-                False,
-            ),
-        ],
-    ),
+    [
+        (cluster([2, 1]), "survives-crash(1)", False),
+        (cluster([2, 1]), "survives-partition(1)", True),
+        (cluster(4), "survives-crash(2)", False),
+        (cluster(4, **STANDING), "survives-crash(2)", True),
+        (cluster(3, expected_votes=7), "survives-crash(1)", False),
+        (cluster(2, device=Device(on_node="a")), "survives-crash(1)", False),
+        (cluster(2, device=Device(votes=None)), "survives-crash(1)", False),
+        (cluster(2, device=FFSPLIT), "survives-witness-then-reboot", False),
+        (cluster(3, device=LMS), "survives-crash(2)", True),
+        (rooms("East"), "survives-site(1)", False),
+        (cluster(12, device=FFSPLIT), "survives-partition(1)", True),
+        (cluster(12, device=Device(reached_by=("a",))), "survives-partition(1)", False),
+        (
+            cluster(3, promises=Promises(what_if=(("x", ("crash a", "crash b")),))),
+            "survives-steps(x)",
+            False,
+        ),
+    ],
     ids=lambda value: getattr(value, "description", value),
 )
 def test_faults_are_survived_as_the_votes_say(config, name, expected):

@@ -142,7 +142,6 @@ def test_without_fencing_resources_outlive_pacemaker(write):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [THREE, QDEVICE, CEPH, PAIR, POWER, SBD], ids=lambda p: p.stem)
-@pytest.mark.sampled
 def test_every_sequence_of_faults_has_an_outcome_or_a_reason(path):
     loaded, chance = load_together([path], None), random.Random(1)
     names = loaded.family.cluster_of(loaded.config).names

@@ -46,7 +46,6 @@ def test_a_sound_setup_passes_quietly(tmp_path, source):
 @pytest.mark.parametrize(
     ("nodes", "option"), [(2, "two_node"), (8, "last_man_standing"), (8, "auto_tie_breaker")]
 )
-@pytest.mark.sampled
 def test_the_examples_of_votequorum_that_need_fencing_fail_without_it(tmp_path, nodes, option):
     text = conf(nodes, quorum=f"expected_votes: {nodes}\n{option}: 1")
     (result,) = checked(tmp_path, text, "no-split-brain").results

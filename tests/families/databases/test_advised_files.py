@@ -34,7 +34,6 @@ def warnings(loaded):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("start", STARTS)
-@pytest.mark.sampled
 def test_the_changed_files_have_the_verified_model_and_no_new_warning(load, start):
     before = load(STARTS[start])
     for edit, files in advised(STARTS[start]):

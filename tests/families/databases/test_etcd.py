@@ -97,7 +97,6 @@ def zones(*names):
         ({"etcd.yml": FORMS["etcd.yml"]}, "no-lost-write", "refuted"),
     ],
 )
-@pytest.mark.sampled
 def test_verdicts(verdict, files, claim, expected):
     assert verdict(files, claim).verdict == expected
 

@@ -176,7 +176,6 @@ def test_the_properties_agree_with_what_if(loaded):
     "steps",
     [("freeze a", "thaw a", "switchover"), pytest.param(("cut b c", "crash a"), marks=swept)],
 )
-@pytest.mark.sampled
 def test_required_steps_agree_with_what_if(kind, steps):
     loaded = cluster(kind, map(Host, "abc"), promises=Promises(what_if=(("s", steps),)))
     expected = "proved" if stays_up(loaded, *steps) else "refuted"

@@ -92,7 +92,6 @@ CRASH, PARTITION = "survives-crash(1)", "survives-partition(1)"
         (compose("zookeeper: {hosts: [z1, z2]}", **zookeepers(3)), CRASH, "proved on condition"),
     ],
 )
-@pytest.mark.sampled
 def test_verdicts(verdict, files, claim, expected):
     assert verdict(files, claim).verdict == expected
 

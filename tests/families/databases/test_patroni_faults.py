@@ -66,7 +66,6 @@ def watchdog(kind, margin=5):
         (SYNC, "switchover h3", "h1", set()),
     ],
 )
-@pytest.mark.sampled
 def test_what_if(folder, files, steps, writers, violations):
     answer = quorate.what_if(folder(files), steps.split("; "), now=True)
     found = {",".join(n for side in o.running for n in side) or "-" for o in answer.outcomes}
@@ -102,7 +101,6 @@ NO_TIMEOUT = added(SYNC, "postgresql: {parameters: {wal_sender_timeout: 0}}", "p
         (members(ENSEMBLE, ENSEMBLE), "survives-cut", "unknown"),
     ],
 )
-@pytest.mark.sampled
 def test_verdict(verdict, files, claim, expected):
     assert verdict(files, claim).verdict == expected
 

@@ -27,7 +27,6 @@ CONSUL = swapped(THREE, "etcd3:\n  hosts: ", "consul:\n  host: consul.example\n 
         CONSUL,
     ],
 )
-@pytest.mark.sampled
 def test_two_standbys_can_lose_a_write_but_not_in_a_plain_failover(verdict, files):
     assert verdict(files, "no-lost-write").verdict == "refuted"
     assert verdict(files, ONE_FAILOVER).verdict == "proved on condition"
@@ -41,7 +40,6 @@ def test_the_proof_for_one_standby_names_what_it_leaves_out(verdict):
 
 
 @pytest.mark.parametrize(("files", "name"), [(PAIR, "no-lost-write"), (THREE, ONE_FAILOVER)])
-@pytest.mark.sampled
 def test_each_mutant_refutes_the_proof(verdict, files, name):
     claim = verdict(files, name).claim
     assert [bool(refutation(claim, mutant)) for mutant in claim.mutants] == [True, True]

@@ -114,7 +114,6 @@ def test_a_working_cluster_leaves_nothing_open(load, files):
         (EXAMPLE | for_role("synchronous_commit", "local"), "for app"),
     ],
 )
-@pytest.mark.sampled
 def test_what_may_defeat_a_failover_is_reported(load, files, reason):
     assert reason in objections(load(files))
 
@@ -268,7 +267,6 @@ def test_an_export_has_what_the_servers_report(export):
         ),
     ],
 )
-@pytest.mark.sampled
 def test_an_export_raises_the_doubts_of_the_original_files(load, export, old, new, doubt):
     files = changed(old, new) | state()
     path = export("patroni", files, "db1", "db2", "db3")

@@ -25,7 +25,7 @@ from quorate.families.patroni.family import Patroni
 from quorate.families.sentinel.config import Monitor, SentinelCluster, Server
 from quorate.families.sentinel.family import Sentinel
 from quorate.report.faults import single_faults
-from tests.sweeping import one_in
+from tests.sweeping import more
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 
@@ -90,27 +90,25 @@ def placements(count):
             yield numbers
 
 
+LIMITS = [
+    [Limit(FIVE)],
+    [Limit(FIVE, 2, "zone")],
+    [Limit(THREE)],
+    [Limit(THREE), Limit(("d", "e"))],
+]
+OTHER_FAULTS = [["isolation"], ["isolation", "crash"]]
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "names", "limits", "faults"),
-    one_in(
-        5,
-        [
-            *product([Etcd, Patroni, Sentinel], [THREE], [[], [Limit(THREE)]], [["crash"]]),
-            *product([Patroni, Sentinel], [FIVE], [[Limit(FIVE, 2)]], [["crash"]]),
-            *product(
-                [Etcd],
-                [FIVE],
-                [
-                    [Limit(FIVE)],
-                    [Limit(FIVE, 2, "zone")],
-                    [Limit(THREE)],
-                    [Limit(THREE), Limit(("d", "e"))],
-                ],
-                [["crash"], ["isolation"], ["isolation", "crash"]],
-            ),
-        ],
-    ),
+    [
+        *product([Etcd, Patroni, Sentinel], [THREE], [[], [Limit(THREE)]], [["crash"]]),
+        *product([Patroni, Sentinel], [FIVE], [[Limit(FIVE, 2)]], [["crash"]]),
+        *product([Etcd], [FIVE], LIMITS, [["crash"]]),
+        *product([Etcd], [FIVE], LIMITS[1:2], OTHER_FAULTS),
+        *more(product([Etcd], [FIVE], [LIMITS[0], *LIMITS[2:]], OTHER_FAULTS)),
+    ],
 )
 def test_one_query_agrees_with_simulating_every_placement(kind, names, limits, faults):
     loaded = pods(kind, names, *limits)
@@ -327,7 +325,6 @@ def test_advice_moves_an_instance_or_adds_volumes():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("settings", ["", "[survives]\nsite = 1\n"])
-@pytest.mark.sampled
 def test_the_advised_rule_passes_once_pasted_into_the_manifest(folder, settings):
     files = {"db.yaml": etcd_manifest(), "db.with.toml": settings or None}
     rule = pasted(quorate.advise(folder(files)).repairs[0])

@@ -112,7 +112,6 @@ def test_flapping_is_an_outage_until_the_link_heals():
         (pods(Sentinel), "survives-freeze", "If the machine of"),
     ],
 )
-@pytest.mark.sampled
 def test_a_counterexample_names_its_cause(loaded, name, words):
     assert words in headline(loaded, name)
 

@@ -102,7 +102,6 @@ def altered(line):
         (altered, "wal_sender_timeout = ", "1m", "1min", REJECTED),
     ],
 )
-@pytest.mark.sampled
 def test_a_mistake_gets_one_note_with_its_line(load, *, form, start, bad, good, note_id):
     loaded = load(form(start + bad))
     # Only one member is changed, so a valid value may differ from the other members' values.

@@ -150,7 +150,6 @@ SOUND = {
 
 
 @pytest.mark.parametrize("name", SOUND)
-@pytest.mark.sampled
 def test_a_sound_setup_passes_quietly(folder, name):
     checked = quorate.check(folder(SOUND[name]))
     [report] = checked.reports

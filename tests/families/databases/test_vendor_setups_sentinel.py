@@ -67,7 +67,6 @@ def test_authentication_changes_nothing(load, number, login):
         (4, "", 1),
     ],
 )
-@pytest.mark.sampled
 def test_an_example_passes_quietly(folder, number, more, lines):
     checked = quorate.check(folder(added(example(number), more, "redis.conf")))
     [report] = checked.reports

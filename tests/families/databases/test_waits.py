@@ -86,7 +86,6 @@ def longest(loaded):
         (swapped(sentinels(60, 5, 20), "6379 2", "6379 1"), f"crash {MASTER}", (4, 8)),
     ],
 )
-@pytest.mark.sampled
 def test_the_wait_follows_the_timers(load, files, step, expected):
     takeover = what_if(load(files), step)
     assert (ends(takeover.wait), takeover.outages) == (expected, ())

@@ -72,7 +72,6 @@ def test_a_profile_needs_only_its_mandatory_variables(case, nodes):
 @pytest.mark.slow
 @pytest.mark.parametrize("case", SURVIVES_A_CRASH)
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_a_deployment_gets_the_right_verdict(case):
     report = quorate.check(CASES / case, claims=["survives-crash(1)"])
     [found] = (r.to_json() for r in report.results if r.title == "survives-crash(1)")

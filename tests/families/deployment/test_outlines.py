@@ -8,7 +8,6 @@ import yaml
 import quorate
 from tests.cli import running
 from tests.families.databases.inputs import unknown
-from tests.sweeping import one_in
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 
@@ -42,7 +41,6 @@ def decided(path):
 @pytest.mark.slow
 @pytest.mark.parametrize("programs", FAMILIES)
 @pytest.mark.parametrize("replicas", [1, 3])
-@pytest.mark.sampled
 def test_placement_alone_refutes_only_the_survival_of_a_lost_node(folder, programs, replicas):
     path = folder(pods(programs, replicas))
     faults = ["crash", "isolation"] if replicas > 1 else ["crash"]
@@ -63,7 +61,7 @@ def test_two_separated_members_are_too_few_only_if_they_vote(load):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("programs", one_in(3, FAMILIES))
+@pytest.mark.parametrize("programs", FAMILIES)
 def test_advice_separates_the_pods_but_proves_nothing(folder, programs):
     repair = quorate.advise(folder(pods(programs))).repairs[0]
     assert repair.verdicts["survives-crash(1)"] == ("REFUTED in 1 step", "UNKNOWN")

@@ -196,7 +196,6 @@ LATE = diskless("ab", has_device=True)
         (diskless("ab", 35_000, 70_000, has_device=True), ""),
     ],
 )
-@pytest.mark.sampled
 def test_a_resource_runs_once_or_the_gap_is_named(config, expected):
     assert_cause(config, TWICE, expected)
 

@@ -41,7 +41,6 @@ def checked(paths, *names, output=None):
 @pytest.mark.parametrize(
     ("settings", "link"), [("", "warning"), ("survives.partition = 1", "fail")]
 )
-@pytest.mark.sampled
 def test_the_nodes_with_quorum_may_not_run_the_resource(tmp_path, settings, link):
     results = checked(files(tmp_path, "cde", settings), SITE, RISK, LINK)
     assert {r.claim.name: r.mark.value for r in results} == {SITE: "fail", RISK: "fail", LINK: link}
@@ -96,7 +95,6 @@ def test_a_standby_needs_a_service_outside_the_manual_site(tmp_path, commands, i
     ("banned", "times", "mark"),
     [("abc", 1, "fail"), ("ab", 1, "pass"), ("abc", 2, "fail"), ("ab", 2, "unknown")],
 )
-@pytest.mark.sampled
 def test_a_required_partition_must_leave_a_node_for_the_resource(tmp_path, banned, times, mark):
     paths = files(tmp_path, banned, f"survives.partition = {times}", topology="")
     [result] = checked(paths, PARTITION)

@@ -89,7 +89,6 @@ def report_on(folder, lines, sbd="", totem="", nodes=2):
 
 
 @pytest.mark.parametrize("name", SETUPS)
-@pytest.mark.sampled
 def test_a_reference_setup_passes_quietly(tmp_path, name):
     report = report_on(tmp_path, **SETUPS[name])
     assert report.exit_code == 0, [finding.text for finding in report.findings]

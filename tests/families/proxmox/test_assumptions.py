@@ -137,7 +137,6 @@ CASES = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("changes", "twin", "phrase"), CASES.values(), ids=CASES)
-@pytest.mark.sampled
 def test_a_contradiction_makes_recovery_unknown_and_its_twin_not(tmp_path, changes, twin, phrase):
     assert not doubts(tmp_path / "twin", twin)
     assert phrase in doubts(tmp_path / "pve", changes)[BACK]

@@ -176,7 +176,6 @@ SLOW = (
 
 @pytest.mark.slow
 @pytest.mark.parametrize("case", [*(case for case in CASES if case not in SLOW), *more(SLOW)])
-@pytest.mark.sampled
 def test_the_verdict_names_the_cause(case):
     config, title, expected = CASES[case]
     assert expected in ending(config, title)

@@ -196,7 +196,6 @@ ID  CLASS  WEIGHT   TYPE NAME      STATUS  REWEIGHT  PRI-AFF
         ),
     ],
 )
-@pytest.mark.sampled
 def test_a_setting_that_may_stop_a_start_is_unmodelled_for_that_guest(tmp_path, changes, phrase):
     loaded = read(tmp_path, changes)
     (setting,) = loaded.config.unmodelled

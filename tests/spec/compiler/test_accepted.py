@@ -51,7 +51,6 @@ def test_an_expression_has_the_value_and_errors_that_cpython_gives(expression):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("body", STATEMENTS)
-@pytest.mark.sampled
 def test_statements_have_the_effect_and_errors_that_cpython_gives(body):
     agreement = Agreement(instance_of(text_of(body)))
     for state in states(agreement):

@@ -37,7 +37,6 @@ def check_random_states(agreement):
 
 @pytest.mark.drawn
 @pytest.mark.parametrize("body", [*LISTS, *FILTERS, *LOOPS, *SETS_OF_INTS, *RECORDS])
-@pytest.mark.sampled
 def test_a_step_is_that_of_cpython(body):
     check_random_states(agreement_for(body))
 

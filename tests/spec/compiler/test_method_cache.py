@@ -73,7 +73,6 @@ def shared_actions(first, second):
 
 
 @pytest.mark.parametrize("example", [*EXAMPLES[:3], *more(EXAMPLES[3:])])
-@pytest.mark.sampled
 def test_generated_configurations_compile_the_same_with_the_cache(example):
     rng, instances, hits, changes = random.Random(0), instances_of(example), 0, 0
     for instance in instances:

@@ -203,7 +203,6 @@ def check_every_step_is_kept(instance, slice_):
         ("[self][len(self.log) * 0].held.clear()", "held votes flag"),
     ],
 )
-@pytest.mark.sampled
 def test_a_slice_loses_only_what_omitted_code_may_change(body, lost):
     instance = instance_with(body)
     slice_ = compile_slice(instance)
