@@ -20,7 +20,6 @@ OTHERS = {
 
 
 @pytest.mark.parametrize("name", cluster_examples())
-@pytest.mark.sampled
 def test_exactly_the_unread_files_are_named(tmp_path, name):
     example = cluster_examples()[name]
     path = written(tmp_path, files_of(example, example.file_name)) / example.file_name

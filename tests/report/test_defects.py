@@ -42,7 +42,6 @@ def test_check_reports_one_failure_and_no_proof():
 
 
 @pytest.mark.parametrize("command", ["advise bad", "compare good bad", "audit bad -o out"])
-@pytest.mark.sampled
 def test_other_commands_fail_too(command):
     done = quorate(*command.split())
     assert done.returncode == 1

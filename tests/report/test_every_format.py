@@ -78,7 +78,6 @@ class SummaryOnly(ReviewBuilder):
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
-@pytest.mark.sampled
 def test_every_format_agrees_with_the_terminal(name, pytester):
     path = example(name)
     terminal = quorate("check", path)

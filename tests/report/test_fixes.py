@@ -71,7 +71,6 @@ def failures(*paths, **options):
         ),
     ],
 )
-@pytest.mark.sampled
 def test_a_failure_quotes_the_line_that_its_fix_changes(name, changes, line):
     found = failures(example(name, changes))
     assert all(failure.fix.is_verified for failure in found)
@@ -176,7 +175,6 @@ REMEDIES = {
 
 
 @pytest.mark.parametrize("name", cluster_examples())
-@pytest.mark.sampled
 def test_every_warning_has_a_remedy_that_removes_it(name, monkeypatch):
     [report] = api.check(example(name)).reports
     warned = {own for warning in report.marked(Mark.WARNING) for own in warning.ids}

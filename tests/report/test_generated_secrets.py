@@ -43,7 +43,7 @@ def messages(path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", one_in(3, EXAMPLES))
+@pytest.mark.parametrize("name", EXAMPLES)
 def test_no_message_repeats_credentials_in_place_of_a_value(tmp_path, name):
     path, chance = example(name).save(tmp_path), random.Random(name)
     values = [

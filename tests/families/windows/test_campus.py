@@ -26,7 +26,6 @@ CAMPUS = Windows().examples()["campus-cluster"].text
         ("true", ["site", "witness"], "refuted"),
     ],
 )
-@pytest.mark.sampled
 def test_the_last_node_keeps_the_pool_only_with_four_copies_and_the_witness(
     tmp_path, campus, faults, verdict
 ):

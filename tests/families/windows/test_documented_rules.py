@@ -272,7 +272,6 @@ CASES = [
 @pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=[f"{case[0]}: {case[3]}" for case in CASES])
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_check_and_what_if_follow_the_rule(tmp_path, case):
     _, text, (claim, verdict), steps, outcomes = case
     if claim == STEPS:

@@ -16,7 +16,6 @@ from quorate.families.windows.membership.explanation.explanation import (
 )
 from quorate.families.windows.membership.explanation.violations import Violation as OfCluster
 from tests.families.windows.runs import names, recorded, stored
-from tests.sweeping import one_in
 
 pytestmark = pytest.mark.slow
 
@@ -349,7 +348,7 @@ def is_so_there(kind: OfGroup, s: Seen) -> bool:  # noqa: PLR0915 - a table, kin
             return set(nodes) <= s.free
 
 
-@pytest.mark.parametrize("name", one_in(3, OF_GROUPS))
+@pytest.mark.parametrize("name", OF_GROUPS)
 def test_what_is_said_of_groups_is_so(name: str) -> None:
     explanation = recorded(name)
     assert isinstance(explanation, GroupExplanation)
@@ -454,7 +453,7 @@ def cluster_is_so(  # noqa: PLR0915 - a table, kind by kind
             return sets[0] == running and 2 * len(running) <= len(explanation.cluster.nodes)
 
 
-@pytest.mark.parametrize("name", one_in(3, OF_CLUSTER))
+@pytest.mark.parametrize("name", OF_CLUSTER)
 def test_what_is_said_of_clusters_is_so(name: str) -> None:
     explanation = recorded(name)
     assert isinstance(explanation, ClusterExplanation)

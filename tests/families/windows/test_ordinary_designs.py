@@ -16,7 +16,6 @@ from tests.sweeping import more
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 DESIGNS = Path(__file__).parents[2] / "testdata" / "designs"
-QUICK_SEEDS = (4, 36)
 
 
 def checked(path):
@@ -29,8 +28,7 @@ def checked(path):
     return cluster
 
 
-@pytest.mark.parametrize("seed", [*QUICK_SEEDS, *more(sorted({*range(200)} - {*QUICK_SEEDS}))])
-@pytest.mark.sampled
+@pytest.mark.parametrize("seed", [4, *more(seed for seed in range(200) if seed != 4)])
 def test_a_generated_design(tmp_path, seed):
     generated, path = design(seed), tmp_path / "design.toml"
     path.write_text(generated.text, encoding="utf-8")
@@ -53,17 +51,12 @@ def test_a_generated_design(tmp_path, seed):
         assert not mistake.is_present(cluster.advice.repairs[0].config), name
 
 
-PLANTED = [(plant.__name__, seed) for seed in range(6) for plant in ALL_MISTAKES]
-QUICK = [(name, 0) for name in ("zoned_disk", "shared_host", "enforced_apart", "manual_secondary")]
-
-
-@pytest.mark.parametrize(("name", "seed"), [*QUICK, *more([p for p in PLANTED if p not in QUICK])])
-@pytest.mark.sampled
-def test_the_arrow_points_at_a_planted_mistake_and_the_first_fix_removes_it(tmp_path, name, seed):
-    [plant] = (plant for plant in ALL_MISTAKES if plant.__name__ == name)
+@pytest.mark.parametrize("seed", [0, *more(range(1, 6))])
+@pytest.mark.parametrize("plant", ALL_MISTAKES)
+def test_the_arrow_points_at_a_planted_mistake_and_the_first_fix_removes_it(tmp_path, plant, seed):
     generated, path = design_with(plant, seed), tmp_path / "design.toml"
     path.write_text(generated.text, encoding="utf-8")
-    cluster, mistake = checked(path), generated.mistakes[name]
+    cluster, mistake = checked(path), generated.mistakes[plant.__name__]
     assert mistake.is_present(cluster.loaded.config)
 
     [failure] = cluster.report.by_cause.marked(Mark.FAIL)
@@ -146,7 +139,6 @@ def test_a_failure_does_not_hide_the_fix_for_an_objective(tmp_path, seconds, cha
         ("two-leases", "raise SameSubnetThreshold to 31 and CrossSubnetThreshold to 31"),
     ],
 )
-@pytest.mark.sampled
 def test_the_only_failure_gets_this_fix(name, fix):
     [failure] = checked(DESIGNS / f"{name}.toml").report.by_cause.marked(Mark.FAIL)
     assert failure.fix.changes[0] == fix
@@ -159,7 +151,6 @@ def test_an_objective_is_listed_under_the_fix_that_meets_it():
 
 
 @pytest.mark.parametrize(("owners", "exit_code"), [('"A","B","C"', 0), ('"A","B"', 1)])
-@pytest.mark.sampled
 def test_compare_excuses_only_the_loss_of_another_replicas_node(tmp_path, owners, exit_code):
     before, after = DESIGNS / "shared-replica-node.toml", tmp_path / "after.toml"
     text = before.read_text("utf-8").replace('owners = ["A","B","C","D"', f"owners = [{owners}")

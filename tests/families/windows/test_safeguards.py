@@ -79,6 +79,5 @@ def test_a_worse_cell_alone_is_a_warning(tmp_path):
     [(two_sites("11+1", manual=True), two_sites("11+0", manual=True)), CHANGES["more copies"][:2]],
     ids=["no votes in a manual site", "more copies"],
 )
-@pytest.mark.sampled
 def test_a_prescribed_or_safer_change_is_quiet(tmp_path, texts):
     assert compared(tmp_path, *texts) == (0, {})

@@ -40,8 +40,10 @@ from quorate.families.windows.membership.incidents import (
 from quorate.families.windows.membership.lone_faults import may_stop_alone, sites_that_stop_it
 from quorate.families.windows.membership.script import Script
 from quorate.families.windows.what_if.outcomes import Outcomes
+from tests.sweeping import more
 
-SEEDS = range(8)
+SEEDS = [*range(len(QUORUM_RULES)), *more(range(len(QUORUM_RULES), 8))]
+"""CI runs one seed for each quorum mode."""
 
 
 def generated(seed: int) -> Cluster:
@@ -82,7 +84,6 @@ def is_proved(cluster: Cluster, fault: Fault) -> bool:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
-@pytest.mark.sampled
 def test_claims_runs_and_counted_votes_agree_on_each_single_failure(seed):
     cluster = generated(seed)
     simulator = FaultSimulator(cluster)

@@ -75,13 +75,13 @@ def assert_agreement(text):
         assert summary(counted, roles) == summary(simulated, roles), counted.step
 
 
-@pytest.mark.parametrize("name", one_in(2, [*DESIGNS]))
+@pytest.mark.parametrize("name", [*DESIGNS])
 def test_the_designs_agree_with_what_if(name):
     assert_agreement(DESIGNS[name])
 
 
-@pytest.mark.parametrize(("nodes", "witness", "version", "on"), one_in(13, QUORUMS))
-@pytest.mark.sampled
+# Every twelfth row includes each layout, witness, version and placement.
+@pytest.mark.parametrize(("nodes", "witness", "version", "on"), one_in(12, QUORUMS))
 def test_each_kind_of_quorum_agrees_with_what_if(nodes, witness, version, on):
     assert_agreement(cluster_file(nodes, witness, version, on=on))
 

@@ -58,7 +58,6 @@ def online_after(text, *steps):
     ("resiliency", "tolerated"),
     [("", 2), ("simple", 0), ("two-way-mirror", 1), ("single-parity", 1), ("dual-parity", 2)],
 )
-@pytest.mark.sampled
 def test_check_what_if_and_availability_agree_on_the_tolerance(tmp_path, resiliency, tolerated):
     for lost in filter(None, (tolerated, tolerated + 1)):
         text = cluster_file(7, resiliency, more=f"survives.crash = {lost}")
@@ -266,7 +265,6 @@ LAYOUTS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("layout", LAYOUTS)
-@pytest.mark.sampled
 def test_the_layout_decides_whether_a_site_may_fail(tmp_path, layout):
     text, survives = LAYOUTS[layout]
     verdict = result_of(tmp_path, text, "survives-site(1)").verdict

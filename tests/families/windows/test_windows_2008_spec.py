@@ -142,7 +142,6 @@ def membership_in_spec(state):
     ("mode", "nodes"),
     [*((mode, 2) for mode in RULES), ("node majority", 3), *more((m, 3) for m in WITH_WITNESS)],
 )
-@pytest.mark.sampled
 def test_quorum_has_the_states_and_steps_of_the_membership_model(mode, nodes):
     system = Membership(cluster(nodes, RULES[mode]), run(commits=False)).system
     assert system.action.keys() <= MEMBERSHIP_ACTIONS.keys()

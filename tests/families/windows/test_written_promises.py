@@ -151,7 +151,6 @@ OVERFULL = {
         (ONE_SITE | by_hand(site=True), "survives-site(1)", "refuted", False),
     ],
 )
-@pytest.mark.sampled
 def test_a_promise_that_the_cluster_is_not_made_for_gets_its_verdict(
     file, title, verdict, as_expected
 ):

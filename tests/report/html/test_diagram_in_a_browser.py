@@ -79,7 +79,6 @@ def votes(page):
     ("width", "media"),
     [(1366, "screen"), (1920, "screen"), (375, "screen"), (1366, "print"), (375, "print")],
 )
-@pytest.mark.sampled
 def test_links_end_at_their_own_boxes(opened, width, media):
     page = opened("", text=page_with(STANDBY))
     page.set_viewport_size({"width": width, "height": 768})

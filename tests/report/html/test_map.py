@@ -69,7 +69,6 @@ def test_only_a_cluster_that_surely_runs_all_roles_passes(endings, text, mark):
 
 @pytest.mark.parametrize("name", [*EXAMPLES, "rooms"])
 @pytest.mark.slow
-@pytest.mark.sampled
 def test_map_table_claims_and_terminal_agree(name):
     done, text = reviewed(name)
     assert_agrees_with_terminal(done, text)

@@ -189,7 +189,6 @@ def test_a_link_leads_to_a_step_also_where_it_is_folded_away(page, address):
 
 
 @pytest.mark.parametrize(("scheme", "rules"), [("light", None), ("dark", ["color-contrast"])])
-@pytest.mark.sampled
 def test_everybody_can_read_it(page, scheme, rules):
     """By the rules of axe: contrast, names, order, keyboard access."""
     axe = pytest.importorskip("axe_playwright_python.sync_playwright", reason="no axe-core")

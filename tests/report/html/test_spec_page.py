@@ -141,7 +141,6 @@ def state_in(explorer):
 
 @pytest.mark.external
 @pytest.mark.parametrize("index", [0, 1])
-@pytest.mark.sampled
 def test_the_explorer_offers_and_shows_what_the_interpreter_does(window, two_phase, index):
     python = Debugger(SpecInstance(load_specs(FOLDER / "two_phase.py")[index]))
     window.goto(two_phase.page.as_uri())

@@ -84,7 +84,6 @@ def warnings(text):
     ],
     ids=lambda value: "" if isinstance(value, str) else value[0][-1],
 )
-@pytest.mark.sampled
 def test_check_passes_the_file_after_each_diff_without_a_new_warning(text, options, tmp_path):
     advice = advice_for(text)
     assert decisions_of(advice) == options
@@ -100,7 +99,6 @@ def test_check_passes_the_file_after_each_diff_without_a_new_warning(text, optio
 
 
 @pytest.mark.parametrize(("manual", "verdict"), [("Bergen", "proved"), ("Oslo", "refuted")])
-@pytest.mark.sampled
 def test_the_loss_of_a_site_with_manual_failover_stays_promised(manual, verdict, tmp_path):
     row = f'{{ name = "{manual}", manual_failover = true }}'
     (tmp_path / "c.toml").write_text(TWO_AND_ONE.replace(f'"{manual}"', row, 1), encoding="utf-8")

@@ -167,7 +167,6 @@ def test_a_service_without_data_may_be_declared_stateless():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("required", ["", "survives.cut = 1"], ids=["warning", "failure"])
-@pytest.mark.sampled
 def test_a_recovery_site_that_can_win_a_link_failure_loses_its_votes(required):
     text = two_sites(votes=1).replace('witness.site = "Main"', f'witness.name = "W"\n{required}')
     advice = advice_for(text + replicas("S1", "S2"))

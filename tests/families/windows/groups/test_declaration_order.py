@@ -47,6 +47,7 @@ PARTLY = [group("G", "x", "BC"), group("H", "x", "ABC", *ONLY_IN_A)]
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "groups", "name", "enforced"),
+    # Each design has 12 orders, so CI runs every design once, and each in another order.
     one_in(
         13,
         [
@@ -63,7 +64,6 @@ PARTLY = [group("G", "x", "BC"), group("H", "x", "ABC", *ONLY_IN_A)]
         ],
     ),
 )
-@pytest.mark.sampled
 def test_a_rival_that_may_be_on_the_last_node_refutes_in_any_order(nodes, groups, name, enforced):
     (result,) = decide_batch([query(nodes, groups, name, enforced)], 120.0, certify=False)
     assert result.verdict == "refuted"

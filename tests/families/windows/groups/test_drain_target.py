@@ -12,7 +12,6 @@ pytestmark = pytest.mark.usefixtures("without_fixes")
     ("subnet", "preferred", "verdict"),
     [("y", "", "refuted"), ("y", "A", "refuted"), ("y", "AB", "proved"), ("x", "", "proved")],
 )
-@pytest.mark.sampled
 def test_a_drain_may_reach_a_node_that_cannot_run_the_role(tmp_path, subnet, preferred, verdict):
     text = f"""version = "2012 R2"
         quorum.mode = "node-majority"

@@ -21,11 +21,11 @@ from tests.families.windows.groups.test_random_run_explanations import (
     model_of,
     walk,
 )
-from tests.sweeping import one_in
+from tests.sweeping import swept
 
 pytestmark = pytest.mark.slow
 
-WALKS = [(detection, seed) for detection in Detection for seed in range(2)]
+WALKS = [pytest.param((d, seed), marks=[swept] * seed) for d in Detection for seed in range(2)]
 
 
 @pytest.fixture(scope="module", params=WALKS, ids=lambda of: f"{of[0].value}-{of[1]}")
@@ -42,13 +42,11 @@ def steps(explanation: Explanation) -> Iterator[tuple[int, ActionLabel, str]]:
         yield number, explanation.transitions[number - 1].label, " ".join(told["sentences"])
 
 
-@pytest.mark.sampled
 def test_no_step_by_the_rules_is_said_to_be_against_them(explanation: Explanation) -> None:
     assert not [said for _, _, said in steps(explanation) if "against the rules" in said]
 
 
-@pytest.mark.parametrize("mutant", one_in(6, [d for d in Mutant if d not in NEEDLESS]))
-@pytest.mark.sampled
+@pytest.mark.parametrize("mutant", [d for d in Mutant if d not in NEEDLESS])
 def test_a_step_of_a_mutant_is_said_to_be_against_the_rules_just_where_it_is(
     mutant: Mutant,
 ) -> None:

@@ -39,7 +39,7 @@ from quorate.families.windows.groups.explanation.explanation import Explanation
 from quorate.families.windows.groups.explanation.narration import Narrator
 from quorate.families.windows.groups.start import beginnings, first_owners
 from quorate.system import Refuted
-from tests.sweeping import more, one_in, swept
+from tests.sweeping import more, swept
 
 CRASH, FAILURE, NOT_LEFT, DRAINED, APART = (
     "comes-back-after-crash",
@@ -306,7 +306,6 @@ OF_EACH_KIND = {
         for name, *row in CASES
     ],
 )
-@pytest.mark.sampled
 def test_a_group_that_one_fault_leaves_down_is_refuted_and_a_plain_one_is_not(
     of: Cluster, proved: set[str], refuted: set[str]
 ) -> None:
@@ -438,7 +437,7 @@ TOLD = [
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("of", "name", "reason"), one_in(3, TOLD))
+@pytest.mark.parametrize(("of", "name", "reason"), TOLD)
 def test_a_stuck_run_explains_what_blocks_the_group(of: Cluster, name: str, reason: str) -> None:
     (refuted,) = found(of, QueryKind.CLAIM, name=name)
     explanation = refuted.explanation()

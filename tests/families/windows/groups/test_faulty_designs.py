@@ -150,7 +150,6 @@ DESIGNS = {
 
 
 @pytest.mark.parametrize("design", DESIGNS)
-@pytest.mark.sampled
 def test_each_design_gets_the_expected_verdict(design):
     text, title, (verdict, said) = DESIGNS[design]
     found, told = answer(text, title)

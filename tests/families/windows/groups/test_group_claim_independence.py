@@ -130,7 +130,6 @@ def test_a_call_to_a_helper_of_the_rules_is_detected() -> None:
         *more(["file-server", "small/stretched-storage"]),
     ],
 )
-@pytest.mark.sampled
 def test_claims_and_covers_call_nothing_that_the_rules_call(file: str) -> None:
     assert GROUPS.shared(of_each_symmetry_class(claims_of(file))) == []
 

@@ -42,7 +42,6 @@ from quorate.families.windows.groups.claims import (
 )
 from quorate.families.windows.groups.model import Groups
 from quorate.system import Always, EachStep, LeadsTo, Progress, Proved, System
-from tests.sweeping import one_in
 
 pytestmark = pytest.mark.slow
 
@@ -266,7 +265,7 @@ def without(system: System, *names: str) -> System:
 
 @pytest.mark.parametrize(
     ("names", "of", "detection", "make"),
-    one_in(5, [((name,), *rest) for name, *rest in NEEDED] + NEEDED_TOGETHER),
+    [((name,), *rest) for name, *rest in NEEDED] + NEEDED_TOGETHER,
     ids=lambda value: " and ".join(value) if isinstance(value, tuple) else "",
 )
 def test_a_claim_is_proved_with_a_lemma_and_not_without(names, of, detection, make):
@@ -278,7 +277,7 @@ def test_a_claim_is_proved_with_a_lemma_and_not_without(names, of, detection, ma
         assert all(proved(without(model.system, name), claim) for name in names)
 
 
-@pytest.mark.parametrize(("name", "of", "incident", "make"), one_in(3, NEEDED_BESIDE))
+@pytest.mark.parametrize(("name", "of", "incident", "make"), NEEDED_BESIDE)
 def test_a_claim_about_an_incident_is_proved_with_a_lemma_and_not_without(name, of, incident, make):
     moved = make is not availability_properties.never_together
     model = model_of(of, INSTANT, operator=moved, incident=incident)

@@ -39,7 +39,6 @@ from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.groups.mutants import Mutant
 from quorate.families.windows.model_claims import group_conditions
 from quorate.system import Ceases, HoldsTo, LeadsTo, Lemma, Property, Proved, Refuted, System
-from tests.sweeping import one_in
 
 LATE = {Mutant.NO_RESERVATION, Mutant.DOES_NOT_FENCE, Mutant.FORGETS_PENDING, Mutant.KEEPS_FILES}
 """What can only be seen while a node that was cut off continues."""
@@ -287,10 +286,9 @@ def test_every_mutant_is_tried_here():
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("mutant", "of", "make", "steps"),
-    one_in(8, [*SAFETY, *IN_THE_END]),
+    [*SAFETY, *IN_THE_END],
     ids=lambda value: value.name if isinstance(value, Mutant) else "",
 )
-@pytest.mark.sampled
 def test_a_mutant_is_refuted_at_its_depth_and_the_original_is_proved(mutant, of, make, steps):
     real = model_of(of, mutant)
     broken = mutant.mutate(real)
@@ -324,7 +322,7 @@ def has_measure(system: System, claim: LeadsTo | Ceases, known: tuple[Lemma, ...
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mutant", one_in(3, list(Mutant)))
+@pytest.mark.parametrize("mutant", list(Mutant))
 def test_a_mutant_is_of_the_same_group_under_the_same_assumptions(mutant):
     of = {d: row[0] for d, *row in (*SAFETY, *IN_THE_END)}.get(mutant, WANDERING)
     model = model_of(of, mutant)

@@ -10,7 +10,7 @@ from quorate.errors import InputError
 from quorate.families.windows.claims import claims_about_sites
 from quorate.families.windows.readers import parse_native
 from quorate.system import Refuted
-from tests.sweeping import examples, one_in
+from tests.sweeping import examples
 
 pytestmark = pytest.mark.slow
 
@@ -62,26 +62,23 @@ NO_MEMBER = "Only A1, A2 and B1 can reach the quorum disk, so no other node can 
 
 @pytest.mark.parametrize(
     ("design", "said"),
-    one_in(
-        2,
-        [
-            ({"members": NO_B2, "owners": NO_B1}, NO_MEMBER),
-            ({"members": NO_B2, "owners": NO_B1, "data": "D"}, NO_MEMBER),
-            ({"members": NO_B2, "paths": NO_B1}, NO_MEMBER),
-            (
-                {"keepers": ["A1"], "data": "D"},
-                "no copy of D. Only A1 may own H, which contains D.",
-            ),
-            (
-                {"keepers": ["A1"], "more": AFTER_H},
-                "G cannot start: it waits for H, which cannot run",
-            ),
-            (
-                {"owners": NO_B2, "more": APART},
-                "G could run only on B1, which violates its anti-affinity with H.",
-            ),
-        ],
-    ),
+    [
+        ({"members": NO_B2, "owners": NO_B1}, NO_MEMBER),
+        ({"members": NO_B2, "owners": NO_B1, "data": "D"}, NO_MEMBER),
+        ({"members": NO_B2, "paths": NO_B1}, NO_MEMBER),
+        (
+            {"keepers": ["A1"], "data": "D"},
+            "no copy of D. Only A1 may own H, which contains D.",
+        ),
+        (
+            {"keepers": ["A1"], "more": AFTER_H},
+            "G cannot start: it waits for H, which cannot run",
+        ),
+        (
+            {"owners": NO_B2, "more": APART},
+            "G could run only on B1, which violates its anti-affinity with H.",
+        ),
+    ],
 )
 def test_a_run_says_what_the_group_lacks(design, said):
     (told,) = refutations(**design)

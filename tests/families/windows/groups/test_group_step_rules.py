@@ -24,7 +24,6 @@ from quorate.families.windows.groups.claims import memory, properties, step_prop
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.model import Groups
 from quorate.system import EachStep, Refuted, actions_of
-from tests.sweeping import one_in
 from tests.unbound import anything
 
 MACHINE = Resource("vm", ResourceKind.VIRTUAL_MACHINE, restart_threshold=0, writes_to=("V",))
@@ -129,7 +128,7 @@ def test_a_step_property_mentions_the_expected_labels(make, labels):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("make", "label"),
-    one_in(9, MUTANTS),
+    MUTANTS,
     ids=lambda value: value.value if isinstance(value, ActionLabel) else value.__name__,
 )
 def test_a_rule_notices_a_step_of_each_of_its_labels_that_may_do_anything(make, label):

@@ -38,7 +38,7 @@ from quorate.system.interpreter import Interpreter
 from quorate.system.serialization import property_data, system_data
 from quorate.system.variables import concrete
 from tests.corpus.random_groups import random_clusters_with_groups
-from tests.sweeping import examples, one_in
+from tests.sweeping import examples
 
 STATES = 2
 """The number of states that are tried for each action."""
@@ -439,7 +439,7 @@ def test_irrelevant_differences_keep_groups_in_one_class(what, cluster):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("what", "cluster"), one_in(4, ALIKE[-4:] + ALIKE[:3]))
+@pytest.mark.parametrize(("what", "cluster"), ALIKE[-4:] + ALIKE[:3])
 def test_a_renamed_run_is_a_run_of_the_other_group(what, cluster):
     by_system = _by_system(claims_about_groups(cluster))
     of = {name: [c for c in by_system if c[0].about == name] for name in ("one", "two")}
@@ -517,7 +517,7 @@ def test_places_keep_what_they_do_not_leave_out_by_name():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", one_in(8, PROGRAMS))
+@pytest.mark.parametrize("kind", PROGRAMS)
 def test_kinds_of_programs_are_equivalent_in_the_model(kind):
     """The text of the system is the same, and so are those of all claims about it."""
     one, other = (

@@ -54,49 +54,46 @@ def of_two(*resources: Resource) -> Cluster:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("of", "said"),
-    one_in(
-        3,
-        [
-            # The address has no name: it is twice on the network all the same.
-            (
-                of_three(ADDRESS),
-                "one-answers refuted, answers-from-owner refuted, one-owner refuted",
-            ),
-            (
-                of_three(DISK, ADDRESS),
-                "no-dual-activity proved, one-answers refuted, answers-from-owner refuted, "
-                "one-owner refuted",
-            ),
-            # Whoever has the address has the disk, and goes on with both.
-            (
-                of_three(DISK, ON_DISK, NAME),
-                "no-dual-activity proved, one-answers proved, answers-from-owner refuted, "
-                "one-owner proved",
-            ),
-            (
-                of_three(APP, ADDRESS, fencing=True),
-                "no-dual-activity proved, one-answers proved, answers-from-owner proved, "
-                "one-owner proved",
-            ),
-            (
-                of_two(APP, ADDRESS),
-                "no-dual-activity proved, one-answers proved, answers-from-owner proved, "
-                "one-owner proved",
-            ),
-            (
-                of_three(replace(VM, writes_to=("V",)), volumes=("V",)),
-                "vm-runs-once proved, no-dual-activity proved, one-owner proved",
-            ),
-            (of_three(VM), "vm-runs-once refuted, no-dual-activity refuted, one-owner refuted"),
-            # It may run twice, but its address is there once.
-            (
-                of_three(APP, ADDRESS, stateless=True),
-                "one-answers refuted, answers-from-owner refuted, one-owner refuted",
-            ),
-            (of_three(APP, stateless=True), ""),
-            (of_three(replace(APP, possible_owners=("A",))), ""),
-        ],
-    ),
+    [
+        # The address has no name: it is twice on the network all the same.
+        (
+            of_three(ADDRESS),
+            "one-answers refuted, answers-from-owner refuted, one-owner refuted",
+        ),
+        (
+            of_three(DISK, ADDRESS),
+            "no-dual-activity proved, one-answers refuted, answers-from-owner refuted, "
+            "one-owner refuted",
+        ),
+        # Whoever has the address has the disk, and goes on with both.
+        (
+            of_three(DISK, ON_DISK, NAME),
+            "no-dual-activity proved, one-answers proved, answers-from-owner refuted, "
+            "one-owner proved",
+        ),
+        (
+            of_three(APP, ADDRESS, fencing=True),
+            "no-dual-activity proved, one-answers proved, answers-from-owner proved, "
+            "one-owner proved",
+        ),
+        (
+            of_two(APP, ADDRESS),
+            "no-dual-activity proved, one-answers proved, answers-from-owner proved, "
+            "one-owner proved",
+        ),
+        (
+            of_three(replace(VM, writes_to=("V",)), volumes=("V",)),
+            "vm-runs-once proved, no-dual-activity proved, one-owner proved",
+        ),
+        (of_three(VM), "vm-runs-once refuted, no-dual-activity refuted, one-owner refuted"),
+        # It may run twice, but its address is there once.
+        (
+            of_three(APP, ADDRESS, stateless=True),
+            "one-answers refuted, answers-from-owner refuted, one-owner refuted",
+        ),
+        (of_three(APP, stateless=True), ""),
+        (of_three(replace(APP, possible_owners=("A",))), ""),
+    ],
 )
 def test_only_unprotected_resources_are_active_twice(of: Cluster, said: str) -> None:
     expected = dict(part.split(" ") for part in said.split(", ")) if said else {}

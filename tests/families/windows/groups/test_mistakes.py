@@ -267,7 +267,6 @@ def pair_with_share(**witness):
     ],
 )
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_patching_includes_the_shutdown(settings, reason, answer):
     role = {"resources": [{"name": "App", "writes_to": ["V"]}]}
     mark, line = answer(design(role, volumes=["V"], **settings), "can-be-drained")
@@ -278,7 +277,6 @@ def test_patching_includes_the_shutdown(settings, reason, answer):
 @pytest.mark.parametrize("version", ["2008 R2", "2012", "2022"])
 @pytest.mark.parametrize("votes", [(1, 1), (1, 0), (1, 1, 0), (1, 1, 1)])
 @pytest.mark.parametrize("witness", [{}, {"on_node": "B"}, {"reached_by": ["B"]}])
-@pytest.mark.sampled
 def test_patching_and_what_if_agree_about_a_shutdown(tmp_path, version, votes, witness):
     nodes = [{"name": name, "votes": vote} for name, vote in zip("ABC", votes, strict=False)]
     settings = pair_with_share(**witness) | {"nodes": nodes, "version": version}

@@ -32,7 +32,6 @@ from quorate.families.windows.groups.model import Groups, moments
 from quorate.system import Action, ActionKind, Enumeration, State, Step, System, Trace, Variable
 from quorate.system.interpreter import Interpreter
 from tests.families.windows.groups.example_runs import resource
-from tests.sweeping import one_in
 
 pytestmark = pytest.mark.slow
 
@@ -155,6 +154,6 @@ NEEDLESS = {
 """These groups avoid no others, and start by themselves."""
 
 
-@pytest.mark.parametrize("mutant", one_in(5, [d for d in Mutant if d not in NEEDLESS]))
+@pytest.mark.parametrize("mutant", [d for d in Mutant if d not in NEEDLESS])
 def test_a_run_against_the_rules_is_explained(mutant: Mutant) -> None:
     explanation_of(model_of(mutant), 20, seed=0)

@@ -167,7 +167,6 @@ def test_one_failure_leaves_the_other_of_two_of_which_one_is_waited_for():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("restarts", "answer"), [(1, ProofFound), (0, Refuted)])
-@pytest.mark.sampled
 def test_a_group_after_a_manually_started_one_restarts_in_place(restarts, answer):
     """A restart in place needs no start order. On another node, it waits together with the
     directory."""

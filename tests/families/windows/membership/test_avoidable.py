@@ -50,7 +50,6 @@ def refuted(folder, text, name=TWO):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("case", AVOIDABLE)
-@pytest.mark.sampled
 def test_the_warning_shows_avoidable_faults_and_their_remedy(tmp_path, case):
     text, actions, remedy = AVOIDABLE[case]
     result = refuted(tmp_path, text, TWO if actions[1:] else "survives-isolation(1)")
@@ -65,7 +64,6 @@ def test_the_warning_shows_avoidable_faults_and_their_remedy(tmp_path, case):
     [("1+1", STATIC), ("1+1", campus("two")), ("110+11", "")],
     ids=["static", "pool", "3+2"],
 )
-@pytest.mark.sampled
 def test_a_setting_that_costs_nothing_keeps_the_limit(tmp_path, design):
     assert refuted(tmp_path, two_sites(*design)).mark.value == "limit"
 

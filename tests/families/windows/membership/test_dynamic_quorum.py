@@ -160,7 +160,6 @@ def hour() -> float:
         ("after", Mutant.ADJUSTS_TO_A_MINORITY, commits_build_on_latest, 5),
     ],
 )
-@pytest.mark.sampled
 def test_votes_change_by_a_majority_before_and_after(guard, mutant, make_property, shortest):
     """Without either, a change can be lost. A gives itself the only vote, and others form a cluster
     with the old votes. Or a node with the only vote gives it to others, which do not know about

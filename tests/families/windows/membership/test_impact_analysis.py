@@ -41,7 +41,7 @@ from quorate.families.windows.membership.incidents import (
     incidents,
 )
 from quorate.system import Refuted
-from tests.sweeping import examples, one_in
+from tests.sweeping import examples
 
 TABLE = Path(__file__).parents[4] / "proofs" / "windows/published_table.py"
 
@@ -96,17 +96,14 @@ NOTHING = Exposure()
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("version", "first", "second"),
-    one_in(
-        2,
-        [
-            (WindowsVersion.WINDOWS_2008, Fault.CRASH, Fault.WITNESS),
-            (WindowsVersion.WINDOWS_2008, Fault.PATH, Fault.SITE),
-            (WindowsVersion.WINDOWS_2008, Fault.LINK, Fault.CRASH),
-            (WindowsVersion.WINDOWS_2019, Fault.CRASH, Fault.CRASH),
-            (WindowsVersion.WINDOWS_2019, Fault.WITNESS, Fault.CRASH),
-            (WindowsVersion.WINDOWS_2019, Fault.PLANNED_STOP, Fault.SITE),
-        ],
-    ),
+    [
+        (WindowsVersion.WINDOWS_2008, Fault.CRASH, Fault.WITNESS),
+        (WindowsVersion.WINDOWS_2008, Fault.PATH, Fault.SITE),
+        (WindowsVersion.WINDOWS_2008, Fault.LINK, Fault.CRASH),
+        (WindowsVersion.WINDOWS_2019, Fault.CRASH, Fault.CRASH),
+        (WindowsVersion.WINDOWS_2019, Fault.WITNESS, Fault.CRASH),
+        (WindowsVersion.WINDOWS_2019, Fault.PLANNED_STOP, Fault.SITE),
+    ],
 )
 def test_the_analysis_agrees_with_the_solver(version, first, second):
     """A promise is about any node, site or connection, so about all incidents of its kind."""

@@ -37,7 +37,6 @@ def two_and_two(votes: int) -> str:
         (THREE + NO_WITNESS, TWO, "warning"),
     ],
 )
-@pytest.mark.sampled
 def test_only_an_unavoidable_weakness_is_a_limit(tmp_path, design, name, mark):
     file = tmp_path / "cluster.toml"
     file.write_text(f'version = "2022"\n{design}')

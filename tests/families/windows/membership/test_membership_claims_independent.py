@@ -162,7 +162,6 @@ def anybody_commits() -> AbstractContextManager[object]:
     ],
     ids=lambda value: getattr(value, "__name__", str(getattr(value, "name", ""))),
 )
-@pytest.mark.sampled
 def test_a_wrong_helper_of_the_rules_is_noticed(
     make: Callable[[], AbstractContextManager[object]], of: Cluster, name: str
 ) -> None:

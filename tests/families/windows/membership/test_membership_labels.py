@@ -140,7 +140,7 @@ def test_nobody_comes_into_a_partition_along_with_others(label):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("make_rule", "model", "label"),
-    one_in(5, MUTANTS),
+    MUTANTS,
     ids=lambda value: getattr(value, "value", getattr(value, "__name__", "")),
 )
 def test_a_rule_notices_a_step_of_each_of_its_labels_that_may_do_anything(make_rule, model, label):

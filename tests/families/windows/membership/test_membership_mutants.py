@@ -12,7 +12,6 @@ from quorate.families.windows.config import Cluster, WindowsVersion
 from quorate.families.windows.membership import Assumptions, Membership, Mutant
 from quorate.system import System
 from tests.corpus.cases import DISK, ONLY, SHARE, cluster, only, run
-from tests.sweeping import one_in
 
 pytestmark = pytest.mark.slow
 
@@ -68,7 +67,7 @@ def steps_of(system: System) -> dict[str, object]:
     }
 
 
-@pytest.mark.parametrize("mutant", one_in(3, list(Mutant)))
+@pytest.mark.parametrize("mutant", list(Mutant))
 def test_a_mutant_changes_the_actions_and_nothing_else(mutant):
     model = Membership(*APPLIES_TO[mutant])
     mutated = mutant.mutate(model)

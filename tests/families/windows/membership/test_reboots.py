@@ -51,7 +51,6 @@ def answer(nodes, more, faults):
         (["A", {"name": "B", "votes": 0}], MAJORITY, "reboot", "refuted", "A reboots"),
     ],
 )
-@pytest.mark.sampled
 def test_a_reboot_is_survived_if_the_others_have_quorum_with_its_vote(
     nodes, more, faults, verdict, told
 ):
@@ -110,7 +109,6 @@ def test_the_vote_of_a_witness_beside_the_only_voter_is_called_open(fault, is_op
         ("LLLR", "2025", "crash crash crash", False),
     ],
 )
-@pytest.mark.sampled
 def test_a_pool_that_loses_a_rack_and_a_node_names_the_campus_cluster(
     racks, version, faults, is_named
 ):

@@ -28,7 +28,7 @@ from quorate.families.windows.readers.native import parse_native
 from quorate.families.windows.symmetry import symmetry_class
 from quorate.system import Refuted
 from tests.corpus.random_exposures import exposed
-from tests.sweeping import examples, more, one_in
+from tests.sweeping import examples, more
 
 
 def decided(cluster, exposure):
@@ -108,7 +108,7 @@ def claims_of(read):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("version", one_in(3, [one.value for one in WindowsVersion]))
+@pytest.mark.parametrize("version", [one.value for one in WindowsVersion])
 @pytest.mark.parametrize("votes", [0, 1])
 def test_a_host_with_the_witness_on_it_is_one_fault(version, votes):
     """If four nodes and the share vote, three votes are left, which are enough. If two nodes and

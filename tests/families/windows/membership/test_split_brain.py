@@ -32,7 +32,7 @@ from tests.corpus.cases import (
     of_states,
     run,
 )
-from tests.sweeping import more, one_in
+from tests.sweeping import more
 
 pytestmark = pytest.mark.slow
 
@@ -55,7 +55,7 @@ def fuel(states: int):
     return lambda: float(next(ticks))
 
 
-@pytest.mark.parametrize("cluster", one_in(3, SEARCHED), ids=lambda cluster: cluster.name)
+@pytest.mark.parametrize("cluster", SEARCHED, ids=lambda cluster: cluster.name)
 def test_the_real_rules_are_proved_for_every_mode_and_size(cluster) -> None:
     cases = [case for case in SOUND if case.cluster == cluster]
     model = cases[0].model
@@ -65,7 +65,7 @@ def test_the_real_rules_are_proved_for_every_mode_and_size(cluster) -> None:
         assert isinstance(induction.prove(model.system, claim, known, hour), Proved), str(case)
 
 
-@pytest.mark.parametrize("cluster", one_in(3, SEARCHED), ids=lambda c: c.name)
+@pytest.mark.parametrize("cluster", SEARCHED, ids=lambda c: c.name)
 def test_no_search_breaks_what_is_proved_of_the_real_rules(cluster) -> None:
     """Asks for all properties at once: a run that breaks one of them breaks their
     conjunction."""
@@ -110,7 +110,7 @@ def with_three(case: ClusterCase) -> Membership:
     return replace(case, assumptions=replace(case.assumptions, clusters=3)).model
 
 
-@pytest.mark.parametrize("case", one_in(5, SEEN), ids=str)
+@pytest.mark.parametrize("case", SEEN, ids=str)
 def test_room_for_a_third_partition_shortens_no_counterexample(case):
     """`Assumptions.clusters` limits the model, not the world: two partitions are enough to see the
     first moment in which two are running."""

@@ -23,7 +23,6 @@ from quorate.families.windows.membership.model import moments
 from quorate.system import Action, ActionKind, State, Step, Trace, Value
 from quorate.system.evaluate import evaluator
 from tests.corpus.cases import DISK, ONLY, SHARE, cluster, run
-from tests.sweeping import one_in
 
 D = Mutant
 WALK = 100
@@ -131,10 +130,9 @@ CASES: list[tuple[Cluster, Mutant | None]] = [
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("of", "mutant"),
-    one_in(6, CASES),
+    CASES,
     ids=lambda value: str(getattr(value, "name", value)).lower(),
 )
-@pytest.mark.sampled
 def test_a_step_is_said_to_be_against_the_rules_just_where_it_is(of, mutant) -> None:
     rules = Membership(of, run())
     broken = Walker(mutant.mutate(rules) if mutant is not None else rules)

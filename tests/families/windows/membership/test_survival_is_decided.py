@@ -27,7 +27,6 @@ from quorate.families.windows.config import (
 )
 from quorate.families.windows.membership.claims.survival import survivability
 from quorate.system import Proved, Refuted
-from tests.sweeping import one_in
 
 pytestmark = pytest.mark.slow
 
@@ -51,17 +50,14 @@ def last_claim(votes: str, cabled: str, promised: Requirements):
 
 @pytest.mark.parametrize(
     ("votes", "cabled", "promised"),
-    one_in(
-        2,
-        [
-            ("1 1 1", "1 2 3", ANY_TWO),
-            ("1 1 1 0 0 0", "1 2 3 4 5 6", ANY_TWO),
-            ("1 0 0 1 1", "1 2 4 5", PARTITION),
-            ("1 0 0 1 1", "1 2 4 5", LINK_THEN_CRASH),
-            ("1 1 1 1", "4", REBOOT_THEN_CRASH),
-            ("1 1 1 1 1", "5", STOP_BETWEEN_CRASHES),
-        ],
-    ),
+    [
+        ("1 1 1", "1 2 3", ANY_TWO),
+        ("1 1 1 0 0 0", "1 2 3 4 5 6", ANY_TWO),
+        ("1 0 0 1 1", "1 2 4 5", PARTITION),
+        ("1 0 0 1 1", "1 2 4 5", LINK_THEN_CRASH),
+        ("1 1 1 1", "4", REBOOT_THEN_CRASH),
+        ("1 1 1 1 1", "5", STOP_BETWEEN_CRASHES),
+    ],
 )
 def test_survival_is_proved_and_the_certificate_confirmed(votes, cabled, promised, tmp_path):
     claim = last_claim(votes, cabled, promised)
@@ -118,7 +114,6 @@ SITE = Requirements(0, 0, 0, 0, site=1, any_two=False)
         ("X" * 16 + "Y" * 16, "Z", ProofFound),
     ],
 )
-@pytest.mark.sampled
 def test_a_site_is_lost_with_any_number_of_nodes(sites, witness, answer):
     """An odd number of votes leaves the witness none (rule Q12), so the larger site decides."""
     nodes = tuple(Node(f"N{n}", site=site) for n, site in enumerate(sites))

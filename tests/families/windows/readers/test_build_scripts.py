@@ -33,7 +33,6 @@ def script(tmp_path):
     ],
 )
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_verdicts(script, text, verdict):
     report = quorate.check(script(text), claims=["survives-crash(1)"])
     assert report.results[0].verdict == verdict

@@ -69,7 +69,6 @@ def test_the_modes_determine_the_failover_set(tmp_path, replicas, members):
         ({"is_failover_ready": 0}, "unknown"),
     ],
 )
-@pytest.mark.sampled
 @pytest.mark.usefixtures("without_fixes")
 def test_the_replicas_decide_whether_the_role_fails_over(tmp_path, changes, verdict):
     path = saved(tmp_path, [replica(node, **changes) for node in ("SQL1", "SQL2")])

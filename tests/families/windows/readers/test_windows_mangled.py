@@ -177,7 +177,6 @@ HOSTILE = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("text", HOSTILE.values(), ids=HOSTILE)
-@pytest.mark.sampled
 def test_hostile_text_is_refused_in_one_sentence(text):
     assert isinstance(answer("hostile", text), InputError)
 

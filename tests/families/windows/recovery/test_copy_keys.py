@@ -93,7 +93,6 @@ FIXES = {
 @pytest.mark.slow
 @pytest.mark.usefixtures("asked_once")
 @pytest.mark.parametrize("fix", FIXES)
-@pytest.mark.sampled
 def test_advice_puts_data_where_the_role_is_meant_to_run(tmp_path, fix):
     advice = quorate.advise(saved(tmp_path, FIXES[fix]))
     assert advice.repairs[0].decisions == (fix,)

@@ -223,7 +223,6 @@ DRILLS = [
 
 
 @pytest.mark.parametrize(("text", "move"), DRILLS, ids=range(len(DRILLS)))
-@pytest.mark.sampled
 def test_what_if_recovers_a_role_exactly_if_its_drill_is_proved(tmp_path, text, move):
     path = saved(tmp_path, text)
     assert is_recovered_by_steps(path, move) == (checked(path, DRILL).exit_code == 0)

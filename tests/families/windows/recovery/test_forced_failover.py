@@ -18,7 +18,6 @@ from tests.families.windows.recovery.designs import (
     saved,
 )
 from tests.families.windows.what_if.clusters import answer
-from tests.sweeping import one_in
 
 NONE, RECENT, UNKNOWN = DataLoss.NONE, DataLoss.RECENT_WRITES, DataLoss.UNKNOWN
 PAIR, SPLIT = {"M1": "auto", "M2": "auto"}, "split Main DR"
@@ -60,7 +59,7 @@ def test_only_a_forced_failover_loses_writes(text, step, loss):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", one_in(4, [*CASES]))
+@pytest.mark.parametrize("name", [*CASES])
 def test_the_estimate_agrees_with_what_if(name):
     text, _, loss = CASES[name]
     loaded = answer(text, "").loaded
@@ -95,7 +94,6 @@ def is_warned(path):
 @pytest.mark.parametrize("kind", ["SQL Server", "Virtual Machine"])
 @pytest.mark.parametrize("data", [SYNCHRONOUS, ASYNCHRONOUS], ids=["sync", "async"])
 @pytest.mark.parametrize("log", [SYNCHRONOUS, ASYNCHRONOUS], ids=["sync", "async"])
-@pytest.mark.sampled
 def test_mixed_replication_is_not_proved_recoverable(tmp_path, kind, data, log):
     path, is_mixed = saved(tmp_path, two_stores(kind, data, log)), data != log
     [drill] = (result for result in checked(path, DRILL).results if result.is_claim)

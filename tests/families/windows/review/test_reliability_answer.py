@@ -91,7 +91,6 @@ def test_what_check_does_not_ask_of_a_risk_is_no_broken_promise(more, verdict, s
         ('pool = "S2D"\n', "No", ""),
     ],
 )
-@pytest.mark.sampled
 def test_storage_that_may_fail_with_a_risk_is_named(pool, verdict, unseen):
     """A disk of a group may be on the array that the risk is about. A storage pool is in the
     nodes."""

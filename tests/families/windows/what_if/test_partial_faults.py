@@ -131,7 +131,6 @@ def test_simultaneous_cuts_leave_the_largest_fully_connected_majorities(file, se
     ("nodes", "quorum"), [("A B", MAJORITY), ("A B", ON_A), ("A B", DISK), ("A B C", MAJORITY)]
 )
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_survival_properties_agree_with_what_if(file, nodes, quorum, version):
     path, names = file(cluster(nodes, quorum, version)), nodes.split()
     faults = {
@@ -245,7 +244,6 @@ def test_requirements_are_optional_and_can_be_stored(file, text):
         (["cut A B", "stall-disk C"], 1),
     ],
 )
-@pytest.mark.sampled
 def test_a_scenario_with_partial_faults_can_be_required(file, steps, exit_code):
     required = f'survives.what_if = [{{name = "x", steps = {steps}}}]'
     assert quorate.check(file(cluster("ABC") + required)).exit_code == exit_code

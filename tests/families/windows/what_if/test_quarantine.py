@@ -66,7 +66,6 @@ def test_forced_quorum_starts_a_quarantined_node():
     ],
 )
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_check_and_what_if_apply_the_same_threshold(tmp_path, version, threshold, flaps, survives):
     steps, path = [*FLAP * flaps, "crash A,B"], tmp_path / "c.toml"
     more = f"[failover]\nquarantine_threshold = {threshold}\n"

@@ -169,7 +169,6 @@ def test_only_the_usual_gaps_of_a_capture_leave_a_role_known(gap, runs):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("threshold", "expected"), [(1, ("C", True)), (0, ("B", False))])
-@pytest.mark.sampled
 def test_a_role_moves_on_from_a_node_without_its_subnet(threshold, expected, tmp_path):
     nodes = ", ".join(f'{{name = "{n}", subnets = ["{s}"]}}' for n, s in ("Ax", "By", "Cx"))
     group = role("G", f"{HOME}failover_threshold = {threshold}")
