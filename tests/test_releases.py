@@ -10,7 +10,9 @@ import os
 import re
 import sys
 import zipfile
-from itertools import takewhile
+from functools import reduce
+from itertools import product, takewhile
+from operator import getitem
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -29,8 +31,11 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 pytest_plugins = ["pytester"]
 
 RELEASES = Path(__file__).parent / "testdata" / "releases"
-ALL = "7511d6a", "462b617b", "7ad01d74", "7ca1039f", "cc4b7204", "8c3f4235", "7d83de83", "30e3528a"
-FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH = ALL
+ALL = (
+    *("7511d6a", "462b617b", "7ad01d74", "7ca1039f", "cc4b7204"),
+    *("8c3f4235", "7d83de83", "30e3528a", "c5de439d"),
+)
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH = ALL
 
 
 def listed(release, file):
@@ -171,7 +176,7 @@ def schema_keys(schema, root, path="", seen=()):
         (FIFTH, "cluster"),
         (SIXTH, "cluster"),
         (SEVENTH, "cluster"),
-        *((EIGHTH, what) for what in ("cluster", "settings", "project")),
+        *product((EIGHTH, NINTH), ("cluster", "settings", "project")),
         *((release, "results") for release in ALL[1:]),
     ],
     indirect=["files"],
@@ -452,6 +457,7 @@ def alerts(results):
         *more([(SIXTH, "pacemaker"), (SIXTH, "etcd")]),
         *((SEVENTH, name) for name in ("accepted-fault", "other-fault", "compare")),
         *((EIGHTH, name) for name in ("project", "settings-objectives")),
+        *((NINTH, name) for name in ("ride-out", "settings-ride-out", "spec-clock", "spec-solved")),
     ],
     indirect=["files"],
 )
@@ -542,6 +548,24 @@ def test_a_stored_proof_for_any_size_is_confirmed_without_its_spec(files, name, 
     proofs = [result for result in json.loads(run.stdout) if "any number" in result["cluster"]]
     assert claim in {proof["claim"] for proof in proofs if proof["obligations"]}
     assert not [proof for proof in proofs if proof["not_confirmed"] or proof["objections"]]
+
+
+@pytest.mark.parametrize("files", [NINTH], indirect=True)
+@pytest.mark.parametrize(
+    ("name", "path", "answer"),
+    [
+        ("check-ride-out", (0, "ride_out", "least_seconds"), 19),
+        ("check-settings-ride-out", (0, "ride_out", "least_seconds"), 3.65),
+        ("what-if-brief", ("interruption", "reaction"), "none"),
+        ("what-if-long", ("interruption", "reaction"), "certain"),
+        ("check-spec-solved", (0, "safe_if"), "hold < ttl and hold >= 1"),
+    ],
+)
+@pytest.mark.usefixtures("without_fixes")
+def test_a_stored_answer_about_timers_is_given_again(files, name, path, answer):
+    run = quorate(*read_json("results/commands.json")[name]["command"], "--json")
+    for results in (read_json(files / "results" / f"{name}.json"), json.loads(run.stdout)):
+        assert reduce(getitem, path, results) == answer
 
 
 # The first release
