@@ -219,11 +219,12 @@ def test_the_claim_file_of_the_proofs_readme_makes_the_catalogue_and_its_own_cla
     assert re.search(r"no-split-brain-with-one-partition +PROVED", run.stdout)
 
 
+@pytest.mark.usefixtures("without_fixes")
 def test_the_pytest_plugin_collects_the_files_of_quorate_files(files, pytester, monkeypatch):
     pytester.makeini("[pytest]\nquorate_files = *.cluster.toml\n")
     pytester.makefile(".cluster.toml", branch=(files / "cluster.toml").read_text(encoding="utf-8"))
     monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
-    run = pytester.runpytest_subprocess("-p", "quorate.pytest_plugin", "-k", "no-minority or crash")
+    run = pytester.runpytest_inprocess("-p", "quorate.pytest_plugin", "-k", "no-minority or crash")
     run.assert_outcomes(passed=1, failed=1)
 
 
@@ -304,12 +305,19 @@ def stored_commands(release):
 
 # In CI, a quicker row covers each of these families and file formats.
 SWEPT_COMMANDS = {
-    THIRD: {"check-corosync", "check-spec"},
-    FOURTH: {"check-etcd", "check-sentinel", "advise"},
+    THIRD: {"check-corosync", "check-proxmox", "check-spec"},
+    FOURTH: {"check-etcd", "check-patroni", "check-sentinel", "advise"},
     FIFTH: {"check-ansible", "check-faults", "check-kubernetes"},
-    EIGHTH: {"check-objectives"},
+    SIXTH: {"check-spec-crashes"},
+    EIGHTH: {"check-objectives", "check-replicas", "check-spec-unbounded"},
 }
-SWEPT_CERTIFICATES = {FIFTH: {"ansible", "faults", "kubernetes", "pcs", "powershell"}}
+SWEPT_CERTIFICATES = {
+    FOURTH: {"family"},
+    FIFTH: {"ansible", "compose", "faults", "kubernetes", "pcs", "powershell"},
+    SIXTH: {"etcd", "hana"},
+    SEVENTH: {"settings-file"},
+    EIGHTH: {"spec-sliced"},
+}
 
 
 def rows(releases, names_of, swept_names):
@@ -461,6 +469,7 @@ def alerts(results):
     ],
     indirect=["files"],
 )
+@pytest.mark.usefixtures("without_fixes")
 def test_junit_names_and_sarif_fingerprints_are_kept(files, name):
     """CI services track a test's history and an alert's dismissal by these identifiers."""
     released = read_json(files / "results" / "reports.json")[name]
