@@ -83,7 +83,6 @@ def test_every_package_is_in_a_layer():
 
 
 @pytest.mark.parametrize("package", sorted(LEVEL.keys() - LAYERS[0]))
-@pytest.mark.sampled
 def test_a_package_imports_only_from_lower_layers(package):
     names = within("quorate", imports_below(f"quorate.{package}")) - {"quorate"}
     used = {name.split(".")[1] for name in names}
@@ -246,7 +245,6 @@ NOT_FOR_A_PASS = re.compile(
         ("windows", "availability-group.toml"),
     ],
 )
-@pytest.mark.sampled
 def test_a_passing_check_loads_only_what_it_needs_and_only_once(family, example, monkeypatch):
     monkeypatch.setenv("QUORATE_START_METHOD", "fork")
     monkeypatch.delenv("GITHUB_ACTIONS", raising=False)

@@ -26,7 +26,6 @@ def formulas(system):
         (REDIS, REDIS.sub(r"(down-after-milliseconds \S+) \d+", r"\1 40000")),
     ],
 )
-@pytest.mark.sampled
 def test_equal_questions_have_equal_systems(tmp_path, clusters):
     queries = defaultdict(list)
     for number, cluster in enumerate(clusters):

@@ -44,6 +44,7 @@ def test_the_settings_in_the_windows_guide_fit_its_export(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("without_fixes")
 def test_the_example_of_promises_is_asked_of_two_nodes_with_a_qdevice(tmp_path):
     page = (DOCS / "settings.md").read_text(encoding="utf-8")
     example, *_ = re.findall(r"```toml\n(.*?)```", page, re.DOTALL)

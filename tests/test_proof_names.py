@@ -43,8 +43,7 @@ WORDS = [
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "index", "word"), one_in(60, WORDS))
-@pytest.mark.sampled
+@pytest.mark.parametrize(("name", "index", "word"), one_in(180, WORDS))
 def test_a_misspelt_word_drops_nothing_silently(name, index, word):
     file = PROOFS / name
     before, tree = original(file), ast.parse(file.read_bytes())

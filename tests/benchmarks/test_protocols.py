@@ -58,7 +58,6 @@ def resized(protocol):
 
 @pytest.mark.slow
 @each_protocol
-@pytest.mark.sampled
 def test_tlc_gets_the_same_sizes_and_symmetry_as_quorate(protocol):
     assert resized(protocol) == configuration(protocol)
     has_liveness = instance_of(protocol.file, None, None, None).with_role(Role.LEADS_TO)

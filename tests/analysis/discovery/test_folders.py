@@ -54,7 +54,6 @@ def without_search(monkeypatch):
 @pytest.mark.slow
 @pytest.mark.parametrize("shape", SHAPES)
 @pytest.mark.parametrize("command", READERS)
-@pytest.mark.sampled
 def test_a_command_reads_the_cluster_that_check_reads(tmp_path, command, shape):
     files, settings = SHAPES[shape]
     written(tmp_path, files)

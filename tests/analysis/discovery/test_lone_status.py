@@ -51,7 +51,6 @@ def test_each_status_shows_its_state(case):
 
 
 @every_case
-@pytest.mark.sampled
 def test_an_unknown_line_or_a_filter_is_never_healthy(case):
     lines = case.pasted.splitlines()
     texts = [case.pasted.replace("\n", " | grep -v x\n", 1)]
@@ -63,7 +62,6 @@ def test_an_unknown_line_or_a_filter_is_never_healthy(case):
 
 
 @every_case
-@pytest.mark.sampled
 def test_a_file_a_folder_and_a_pipe_begin_with_the_state(case):
     expected = shown_by(case.pasted).text
     for argument in (STATUS, ".", "-"):

@@ -51,7 +51,7 @@ def clusters(pytester):
 @pytest.mark.parametrize(
     ("first", "second"),
     [
-        *one_in(7, [*combinations(KINDS, 2)]),
+        *one_in(5, [*combinations(KINDS, 2)]),
         *((name, name) for name in ("etcd-two-zones", "sentinel-three-hosts", "patroni-same-site")),
     ],
 )

@@ -58,7 +58,6 @@ def unreadable(folder):
     ],
     ids=lambda value: value[:14],
 )
-@pytest.mark.sampled
 def test_a_damaged_cluster_is_unreadable(clusters, pytester, name, text):
     shutil.copytree(clusters, "base")
     written(clusters / "new", {name: text})
@@ -115,7 +114,6 @@ def test_files_that_only_mention_a_product_are_skipped(clusters):
     ],
     ids=range(8),
 )
-@pytest.mark.sampled
 def test_a_further_deployment_is_reported(tmp_path, folder, files, name, text):
     def reported():
         inputs = read_inputs([tmp_path / folder])

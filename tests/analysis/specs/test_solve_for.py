@@ -169,7 +169,7 @@ def test_a_wrong_condition_from_the_search_is_not_reported(lease, monkeypatch):
 @pytest.mark.slow
 def test_a_condition_that_rests_on_a_constraint_is_unknown(lease):
     constraint = "@q.constraint\ndef early(self): return self.now <= 5"
-    assert "beyond the constraint" in why_unknown(lease(runs="True", members=constraint))
+    assert "beyond the constraint" in why_unknown(lease(runs="True", members=constraint), seconds=3)
 
 
 @pytest.mark.slow

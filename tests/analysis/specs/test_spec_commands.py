@@ -4,6 +4,7 @@ import json
 import re
 import shutil
 from dataclasses import dataclass
+from itertools import cycle
 from typing import Annotated
 
 import pytest
@@ -12,6 +13,7 @@ import quorate as q
 from quorate.checker.claim_files import load_specs
 from tests.cli.running import quorate, refused
 from tests.spec_examples import FOLDER
+from tests.sweeping import more
 
 TWO_PHASE = FOLDER / "two_phase.py"
 PAGE = (FOLDER.parents[1] / "docs" / "protocols/spec-to-code.md").read_text(encoding="utf-8")
@@ -95,11 +97,15 @@ def test_a_value_outside_its_type_ends_a_simulation():
     assert q.simulate(Counter).violation.name == "no-errors"
 
 
+SPECS, SUFFIXES = sorted(path.name for path in FOLDER.glob("*.py")), (".jsonl", ".json")
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("suffix", [".jsonl", ".json"])
-@pytest.mark.parametrize("spec", sorted(FOLDER.glob("*.py")), ids=lambda path: path.stem)
-@pytest.mark.sampled
-def test_a_simulated_run_is_allowed_as_a_log(spec, suffix, tmp_path):
+@pytest.mark.parametrize(
+    ("file", "suffix"), [*zip(SPECS, cycle(SUFFIXES)), *more(zip(SPECS, cycle(SUFFIXES[::-1])))]
+)
+def test_a_simulated_run_is_allowed_as_a_log(file, suffix, tmp_path):
+    spec = FOLDER / file
     name = load_specs(spec)[0].__name__
     path = tmp_path / f"run{suffix}"
     run = quorate("simulate", spec, "--spec", name, "--steps", 6, "-o", path, "--json")
