@@ -109,6 +109,10 @@ class TruthValueError(FatalInputError):
     """Raised when user code treats a symbolic term as a bool, which invalidates its model."""
 
 
+class BugError(InputError):
+    """A bug in quorate that prevented a check. Reports carry it as they carry invalid input."""
+
+
 class EvidenceError(QuorateError):
     """Raised when a trace or certificate does not establish its stated result."""
 

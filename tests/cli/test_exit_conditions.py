@@ -12,6 +12,7 @@ from time import monotonic, sleep
 import pytest
 
 from tests.cli.running import CLUSTERS, in_a_process, posix_only, quorate, refused, sentence
+from tests.sweeping import more
 
 pytestmark = pytest.mark.slow
 
@@ -35,8 +36,9 @@ def shell(command: str) -> subprocess.CompletedProcess[str]:
 
 
 @posix_only
-@pytest.mark.parametrize("command", ["schema", "--help", "--version", "check --help", CHECK])
-@pytest.mark.sampled
+@pytest.mark.parametrize(
+    "command", ["schema", "--help", *more(["--version", "check --help"]), CHECK]
+)
 def test_a_full_device_is_one_sentence(command: str) -> None:
     run = shell(f"{QUORATE} {command} > /dev/full")
     assert run.returncode == 2
@@ -59,7 +61,6 @@ def test_a_closed_pipe_ends_the_command_without_a_message(command: str) -> None:
     ],
 )
 @pytest.mark.spawn
-@pytest.mark.sampled
 def test_files_are_written_although_the_pipe_is_closed(
     tmp_path: Path, command: str, file: str
 ) -> None:
@@ -79,7 +80,6 @@ def test_a_closed_output_is_refused_before_the_work(command: str) -> None:
 
 @posix_only
 @pytest.mark.parametrize("closed", ["2>&-", "2>/dev/full", "<&-", "<&- 2>&-"])
-@pytest.mark.sampled
 def test_other_streams_are_not_needed(closed: str) -> None:
     run = shell(f"{QUORATE} {CHECK} {closed}")
     assert run.returncode == 0
@@ -133,7 +133,6 @@ def test_a_folder_that_cannot_be_written_in_is_found_before_the_work(
 @posix_only
 @pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGHUP", "SIGKILL"])
 @pytest.mark.spawn
-@pytest.mark.sampled
 def test_a_signal_ends_the_work_with_every_process_of_it(tmp_path: Path, name: str) -> None:
     number = signal.Signals[name]
     with subprocess.Popen(

@@ -80,9 +80,8 @@ def audit(
         root = root.parent  # Unlike the other commands, an audit then still runs no Python.
     survey = Survey.of([root], target) if root.is_dir() else None
     if not (survey and survey.scan):
-        raise InputError(
-            "there is no such folder; specify a folder that contains cluster files", Place.of(root)
-        )
+        what = "this is a file" if root.is_file() else "there is no such folder"
+        raise InputError(f"{what}; specify a folder that contains cluster files", Place.of(root))
     files = [one for cluster in survey.clusters for one in _with_variants(cluster.innermost)]
     if not files:
         raise InputError(

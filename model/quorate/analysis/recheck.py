@@ -14,6 +14,7 @@ from quorate._compat import first_format
 from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.analysis.matching import Claims, Match, compare
 from quorate.checker.parallel.run import Limits
+from quorate.checker.results import Mark
 from quorate.checker.specs.files import Settings, Sizes, SpecScenario
 from quorate.checker.specs.python_model import PythonModel
 from quorate.errors import EvidenceError, InputError, worst_exit_code
@@ -99,7 +100,7 @@ class RecheckReport:
         if not quiet:
             if not (self.against.complete or all(r.needs_attention for r in self.results)):
                 yield INCOMPLETE if self.against.files else UNBOUND
-            yield summary(self.results)
+            yield f"{Mark.of_exit_code(self.exit_code).name}: {summary(self.results)}."
 
 
 def recheck(

@@ -15,7 +15,7 @@ from typing import Any, NoReturn
 
 from quorate._compat import uses_old_claims
 from quorate.checker.claim import Claim
-from quorate.checker.failures import is_own, what_and_where
+from quorate.checker.failures import bug_remark, is_own, what_and_where
 from quorate.checker.family import Family, Loaded, Quotable
 from quorate.checker.model import Mutant
 from quorate.checker.query import Query, queries_about
@@ -103,7 +103,8 @@ class _ClaimFileFamily(Family[ClaimFiles]):
         return escaped(f"{config.name}: the claims of {Place.of(config.path)}")
 
     def dump(self, config: ClaimFiles) -> str:
-        return config.path.read_text(encoding="utf-8", errors="replace")
+        files = dict.fromkeys(config.files.values())
+        return "".join(file.read_text(encoding="utf-8", errors="replace") for file in files)
 
     def places(self, config: ClaimFiles, claims: Sequence[Claim]) -> Sequence[Place]:
         return [place_of_claim(claim) or Place.of(config.files[claim]) for claim in claims]
@@ -253,7 +254,8 @@ def _refusal(error: BaseException, file: Path) -> InputError:
     elif frames:
         place = Place(frames[-1].filename, frames[-1].lineno, column=(frames[-1].colno or 0) + 1)
     what = ": ".join(filter(None, (type(error).__name__, text)))
-    return InputError(f"the file does not run ({what}); correct this line", place)
+    remedy = "; ".join(filter(None, ("correct this line", bug_remark(error))))
+    return InputError(f"the file does not run ({what}); {remedy}", place)
 
 
 def _claims_in(scope: dict[str, Any], file: Path, settings: Settings) -> tuple[Claim, ...]:

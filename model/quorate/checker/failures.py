@@ -1,38 +1,81 @@
-"""Runs code that explains or draws a result. If that code fails, the verdict must not be lost."""
+"""Describes exceptions, and keeps one in code that explains or draws a result from costing the
+verdict."""
 
 import sysconfig
 import traceback
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TypeVar, TypeVarTuple
 
-from quorate.errors import QuorateError
+from quorate.errors import BugError, Place, QuorateError
+
+_BUG = "this is a bug in quorate, please report it"
+
+_QUORATE = Path(__file__).resolve().parents[1]
+_LIBRARIES = (
+    _QUORATE,
+    *(Path(sysconfig.get_path(name)).resolve() for name in ("stdlib", "purelib", "platlib")),
+)
 
 
 def what_and_where(error: BaseException) -> str:
-    """The error in words, and where it was raised: the last line in a file of the user on the way
-    there, or else the innermost line. If quorate refused something on purpose, the message is
-    enough: this is an error of its own, or a `ValueError` without files of the user on the way."""
-    text = " ".join(str(error).split())
-    if isinstance(error, QuorateError):
-        return text
+    """Describe an exception that code of the user or of quorate has raised.
+
+    The place is the last line in a file of the user, or else the innermost line. If quorate refused
+    something on purpose, the message is enough: this is a `QuorateError`, or a `ValueError` that it
+    raised without files of the user on the way.
+    """
     frames = traceback.extract_tb(error.__traceback__)
     own = [frame for frame in frames if is_own(frame.filename)]
-    if isinstance(error, ValueError) and not own:
-        return text
-    what = f"{type(error).__name__}: {text}" if text else type(error).__name__
-    place = own[-1] if own else frames[-1] if frames else None
-    if place is None or isinstance(error, SyntaxError):
+    remark = bug_remark(error)
+    if isinstance(error, QuorateError) or (isinstance(error, ValueError) and not (own or remark)):
+        return _message(error)
+    return "; ".join(filter(None, (_raised_at(error, own or frames), remark)))
+
+
+def bug_remark(error: BaseException) -> str:
+    """Return a clause that names quorate as the cause, if its own code failed unintentionally."""
+    relevant = _outside_libraries(error)
+    if isinstance(error, QuorateError | SyntaxError) or not relevant:
+        return ""
+    last = relevant[-1]
+    if is_own(last.filename) or (last.line or "").startswith("raise "):
+        return ""
+    if any(is_own(frame.filename) for frame in relevant):
+        return f"if your arguments are right, {_BUG} (in {_location(last)})"
+    return _BUG
+
+
+def as_bug(error: Exception, place: Place | str = "") -> BugError:
+    """Return the error to report for an exception that nothing in the input explains."""
+    return BugError(f"{_BUG}: {_raised_at(error, _outside_libraries(error))}", place)
+
+
+def _outside_libraries(error: BaseException) -> list[traceback.FrameSummary]:
+    """Return the frames of quorate and of the user. The last one has misused any library."""
+    frames = traceback.extract_tb(error.__traceback__)
+    return [frame for frame in frames if is_own(frame.filename) or _is_ours(frame.filename)]
+
+
+def _message(error: BaseException) -> str:
+    return " ".join(str(error).split())
+
+
+def _raised_at(error: BaseException, frames: Sequence[traceback.FrameSummary]) -> str:
+    what = ": ".join(filter(None, (type(error).__name__, _message(error))))
+    if not frames or isinstance(error, SyntaxError):
         # A syntax error contains its own place, and nothing in the file has run yet.
         return what
-    return f"{what} (in {place.name}, {place.filename}:{place.lineno})"
+    return f"{what} (in {_location(frames[-1])})"
 
 
-_LIBRARIES = (
-    Path(__file__).resolve().parents[1],
-    *(Path(sysconfig.get_path(name)).resolve() for name in ("stdlib", "purelib", "platlib")),
-)
+def _location(frame: traceback.FrameSummary) -> str:
+    return f"{frame.name}, {frame.filename}:{frame.lineno}"
+
+
+def _is_ours(file: str) -> bool:
+    return not file.startswith("<") and Path(file).resolve().is_relative_to(_QUORATE)
 
 
 def is_own(file: str) -> bool:

@@ -2,6 +2,7 @@
 cannot be mistaken for a verdict."""
 
 import contextlib
+import errno
 import os
 import signal
 import sys
@@ -11,12 +12,19 @@ from types import FrameType
 
 import click
 
-from quorate.checker.failures import what_and_where
+from quorate.checker.failures import as_bug
 from quorate.cli.streams import complain, complain_about, filtered_output, give_up_output, prepare
 from quorate.errors import NOT_USABLE, Ended, QuorateError
 
 SIGNALS = ("SIGINT", "SIGTERM", "SIGHUP", "SIGBREAK")
 """After these signals, all processes are ended and drafts removed. No system has all of them."""
+
+_REFUSED_BY_SYSTEM = {
+    *(errno.EACCES, errno.EPERM, errno.EROFS, errno.ELOOP, errno.ENAMETOOLONG, errno.EINVAL),
+    *(errno.ENOSPC, errno.EDQUOT, errno.EFBIG, errno.EIO, errno.EBADF, errno.EPIPE),
+}
+"""The errors of a path, device or stream that the user chose. Any other `OSError`, such as opening
+a folder as a file, means that quorate did not look first."""
 
 
 class Closed(Exception):
@@ -55,10 +63,15 @@ def exit_code(work: Callable[[], object]) -> int:
         # A reader such as `head` has seen enough, which needs no message.
         give_up_output()
         return NOT_USABLE
-    except OSError as error:
-        return _failed(error)
     except Exception as error:
-        return _at_fault(error)
+        return _failed(error) if isinstance(error, OSError) and not is_bug(error) else _bug(error)
+
+
+def is_bug(error: Exception) -> bool:
+    """Whether an exception that ends a command is the fault of neither the input nor the system."""
+    if isinstance(error, OSError):
+        return error.errno not in _REFUSED_BY_SYSTEM
+    return not isinstance(error, QuorateError | click.ClickException | Closed)
 
 
 def _code(work: Callable[[], object]) -> int:
@@ -92,11 +105,11 @@ def _not_written(why: str) -> int:
     return NOT_USABLE
 
 
-def _at_fault(error: Exception) -> int:
+def _bug(error: Exception) -> int:
     """A bug gets one sentence that helps to find it. `QUORATE_TRACEBACK` shows everything."""
     if os.environ.get("QUORATE_TRACEBACK"):
         raise error
-    complain(f"this is a bug in quorate, please report it: {what_and_where(error)}")
+    complain_about(as_bug(error))
     return NOT_USABLE
 
 

@@ -109,6 +109,5 @@ def audit(folder: Path, output: Path, limits: Limits, *, as_json: bool, quiet: b
     """
     status = StatusLine(shown=not (as_json or quiet)).write
     report = audit_folder(folder, output=output, limits=limits, progress=status)
-    page = [] if quiet else [f"Page: {Place.of(output / 'index.html')}"]
-    text = [*audit_text.lines(report, quiet=quiet), *page]
+    text = audit_text.lines(report, output / "index.html", quiet=quiet)
     finish(json_output(report.to_json()) if as_json else text, report.exit_code)

@@ -83,15 +83,18 @@ def verify(
         printer.lines(json_output(report.to_json()))
     elif spec_text.are_of_specs(report.results):
         printer.lines(spec_text.lines(report.report, quiet=quiet))
-        if not (quiet or report.errors):
-            printer.lines([f"{report.report.verdict}."])
     else:
         outputs = {name: options[name] for name in ("gallery", "certificates", "table")}
         files = [(name, path) for name, path in outputs.items() if path and not report.errors]
         printer.lines(verify_text.lines(report.results, quiet=quiet, files=files))
+        printer.lines([] if quiet else [""])
     for why in report.written.failed:
         complain(why)
-    printer.end([*report.errors, *publish([report.report], formats)])
+    errors = [*report.errors, *publish([report.report], formats)]
+    # With errors the exit code is 2, which no verdict agrees with.
+    if not (as_json or errors or (quiet and not report.exit_code)):
+        printer.lines([f"{report.report.verdict}."])
+    printer.end(errors)
     raise SystemExit(report.exit_code)
 
 

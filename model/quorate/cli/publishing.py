@@ -9,9 +9,9 @@ from typing import Any
 
 import click
 
-from quorate.cli.shared import (
-    path_option,
-)
+from quorate.checker.failures import as_bug
+from quorate.cli.errors import is_bug
+from quorate.cli.shared import path_option
 from quorate.cli.streams import announce
 from quorate.errors import InputError, Place
 from quorate.report.findings import Report
@@ -28,7 +28,9 @@ def with_formats(command: Callable[..., Any]) -> Callable[..., Any]:
     @wraps(command)
     def run(junit: Path | None, sarif: Path | None, markdown: Path | None, **rest: Any) -> Any:
         name = click.get_current_context().command.name or ""
-        return command(formats=Formats(junit, sarif, markdown, name), **rest)
+        formats = Formats(junit, sarif, markdown, name)
+        with publishing_bugs(formats):
+            return command(formats=formats, **rest)
 
     return run
 
@@ -57,4 +59,15 @@ def publishing_errors(formats: Formats, *, as_json: bool = False) -> Iterator[No
         for picture in error.pictures:
             click.echo(f"Diagram: {Place.of(picture)}", err=as_json)
         publish([Report.of_error(error)], formats)
+        raise
+
+
+@contextmanager
+def publishing_bugs(formats: Formats) -> Iterator[None]:
+    """Report a bug in the files too, so that a CI server does not show stale results."""
+    try:
+        yield
+    except Exception as error:
+        if is_bug(error):
+            publish([Report.of_error(as_bug(error))], formats)
         raise

@@ -27,7 +27,7 @@ from quorate.checker.results import (
 )
 from quorate.checker.single_faults import fault_in
 from quorate.checker.snapshot import OPENINGS, Snapshot
-from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, InputError, Place
+from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, BugError, InputError, Place
 from quorate.report.excerpts import WITHHELD, Vocabulary, excerpt
 from quorate.text import abridged, enumerated, escaped, number_of
 
@@ -260,8 +260,9 @@ class Report:
             for own in (error, *error.others)
         ]
         count = f"{number_of(len(findings), 'error')} in the input"
+        tally = "a bug in quorate" if isinstance(error, BugError) else count
         description = "This cluster was not checked." if cluster else "Nothing was checked."
-        return cls("input", description, cluster, NOT_USABLE, count, findings)
+        return cls("input", description, cluster, NOT_USABLE, tally, findings)
 
     @property
     def mark(self) -> Mark:

@@ -9,7 +9,7 @@ from typing import Any, NoReturn
 
 from quorate.analysis.discovery.loading import read_config
 from quorate.analysis.discovery.project import Entry
-from quorate.checker.failures import what_and_where
+from quorate.checker.failures import as_bug
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.files import recording_reads
 from quorate.checker.installed import families
@@ -74,8 +74,7 @@ class Found:
         except InputError as error:
             return error
         except Exception as error:  # A bug in one reader must not hide the other clusters.
-            reason = f"reading failed ({what_and_where(error)}); please report this as a bug"
-            return InputError(reason, Place.of(self.path))
+            return as_bug(error, Place.of(self.path))
 
     @property
     def loaded(self) -> Loaded[Any] | None:

@@ -230,8 +230,10 @@ def summary(results: Sequence[Confirmation]) -> str:
     asked = [result for result in results if result.solver]
     used = " and ".join(dict.fromkeys(result.solver for result in asked))
     count = len({(result.folder, result.claim) for result in asked})
+    missing = len({(result.folder, result.claim) for result in results if result.code})
+    failures = f"; {number_of(missing, 'property')} not confirmed" if missing else ""
     if not count:
-        return "nothing was checked"
+        return f"nothing was checked{failures}"
     outdated = {(r.folder, r.claim) for r in asked if r.is_outdated}
     warning = f"; {len(outdated)} of them not for the current model" if outdated else ""
-    return f"{number_of(count, 'certificate')}, checked with {used}{warning}"
+    return f"{number_of(count, 'certificate')}, checked with {used}{warning}{failures}"

@@ -5,14 +5,21 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, field
 from functools import cached_property
-from pathlib import PurePosixPath
+from pathlib import Path, PurePosixPath
 from typing import Any
 from urllib.parse import quote
 
 from quorate.checker.installed import families
 from quorate.checker.notes import NoteKind
 from quorate.checker.results import TEXT, TEXTS, Mark, Outcome, object_schema
-from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, NOT_USABLE, SAYS_NOTHING, UNDECIDED
+from quorate.errors import (
+    ALL_AS_EXPECTED,
+    NOT_AS_EXPECTED,
+    NOT_USABLE,
+    SAYS_NOTHING,
+    UNDECIDED,
+    Place,
+)
 from quorate.report.findings import not_checked_sentence, report_schema
 from quorate.report.html.pages import render_page, today
 from quorate.report.text.table import flowing, plain_columns
@@ -307,7 +314,7 @@ FEW = 40
 """If there are more clusters than this, those that pass are counted instead of listed."""
 
 
-def lines(audit: FleetAudit, *, quiet: bool = False) -> Iterator[str]:
+def lines(audit: FleetAudit, page: Path, *, quiet: bool = False) -> Iterator[str]:
     """A quiet report leaves out the clusters that pass."""
     is_short = quiet or len(audit.clusters) > FEW
     # An empty last column, because the last one is aligned to the right.
@@ -326,10 +333,11 @@ def lines(audit: FleetAudit, *, quiet: bool = False) -> Iterator[str]:
     if not quiet:
         if accepted := [f"{written(c.file)}: {t}" for c in audit.clusters for t in c.accepted]:
             yield from ("", *map(flowing, accepted))
-        counts = [f"{count} {word}" for word, count in audit.totals().items()]
         yield ""
-        yield flowing(f"{number_of(len(audit.clusters), 'cluster')}: {', '.join(counts)}.")
         if audit.gaps:
             yield flowing(audit.gaps)
         if audit.passed_over:
             yield f"{number_of(audit.passed_over, 'other file')} skipped."
+        yield f"Page: {Place.of(page)}"
+        counts = [f"{count} {word}" for word, count in audit.totals().items()]
+        yield f"{number_of(len(audit.clusters), 'cluster')}: {', '.join(counts)}."

@@ -4,17 +4,20 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from quorate.checker.claim import Expectation
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Result
-from quorate.report.text.results import reason_lines, replay_lines, row, run_lines, summary, table
-from quorate.report.text.table import plain_columns
-from quorate.text import escaped, written
+from quorate.errors import Place
+from quorate.report.text.notes import as_sentence
+from quorate.report.text.results import reason_lines, replay_lines, row, run_lines, some, table
+from quorate.report.text.table import flowing, plain_columns
+from quorate.text import enumerated, escaped, written
 
 FEW = 40
 """If there are more queries than this, each claim is one line, and a summary follows."""
 
-LISTED = 8
-"""The summary lists this many unexpected results, so that it fits on a screen of 24 lines."""
+_LABELS = _REFUTED, _UNEXPECTED, _VACUOUS, _UNKNOWN = "Refuted", "Unexpected", "Vacuous", "Unknown"
+"""The kinds of unexpected results, worst first."""
 
 
 def lines(
@@ -36,12 +39,10 @@ def lines(
         yield from run_lines(result)
         yield from replay_lines(result)
     yield from reason_lines(unexpected)
-    if not quiet:
-        if len(results) > FEW:
-            yield f"\n{_overview(results)}"
-            yield from _unexpected_lines(unexpected)
-            yield from (f"{name.capitalize()}: {escaped(str(path))}" for name, path in files)
-        yield f"\n{summary(results)}."
+    if len(results) > FEW and not quiet:
+        yield f"\n{_overview(results)}"
+        yield from failure_lines(results)
+        yield from (f"{name.capitalize()}: {escaped(str(path))}" for name, path in files)
 
 
 def _overview(results: Sequence[Result]) -> str:
@@ -57,13 +58,52 @@ def _overview(results: Sequence[Result]) -> str:
     return plain_columns(rows).rstrip()
 
 
-def _unexpected_lines(results: Sequence[Result]) -> Iterator[str]:
-    """Lists wrong results first, and then undecided results."""
-    for result in sorted(results, key=lambda result: result.as_expected is None)[:LISTED]:
-        title = f"{written(result.title)} ({written(result.claim.subject.name)})"
-        yield f"Needs attention: {title}: {result.verdict}"
-    if len(results) > LISTED:
-        yield f"Needs attention: {len(results) - LISTED} more, listed above"
+def failure_lines(results: Sequence[Result]) -> Iterator[str]:
+    """Name each property with an unexpected result once, with refuted properties first."""
+    unknown = []
+    for same in by_property(results):
+        first = same[0]
+        label, name = _label(first), written(first.claim.name)
+        if label == _UNKNOWN:
+            unknown.append(name)
+            continue
+        subjects = [*dict.fromkeys(r.claim.subject.name for r in same if _label(r) == label)]
+        yield flowing(f"{label}: {name}, on {some(subjects)}")
+        title = "" if first.title == first.claim.name else f"{written(first.title)}: "
+        yield flowing(f"    {title}{first.verdict_text}. {_detail(first)}")
+        if first.picture:
+            yield f"    Diagram: {Place.of(first.picture)}"
+    if unknown:
+        yield flowing(f"{_UNKNOWN}: {enumerated(unknown)}")
+
+
+def by_property(results: Sequence[Result]) -> list[list[Result]]:
+    """Group the unexpected results. The worst comes first, and then the shortest counterexample."""
+
+    def rank(result: Result) -> tuple[int, int]:
+        return _LABELS.index(_label(result)), len(result.counterexample or ())
+
+    groups: dict[str, list[Result]] = {}
+    for result in sorted((result for result in results if not result.as_expected), key=rank):
+        groups.setdefault(result.claim.name, []).append(result)
+    return [*groups.values()]
+
+
+def _label(result: Result) -> str:
+    if result.counterexample is not None:
+        return _REFUTED
+    if result.as_expected is False:
+        return _UNEXPECTED
+    return _UNKNOWN if result.is_undecided else _VACUOUS
+
+
+def _detail(result: Result) -> str:
+    if result.run:
+        return escaped(result.run.conclusion[0])
+    if result.reason:
+        return as_sentence(escaped(result.reason))
+    is_trace_missing = result.query.expectation is Expectation.REFUTED
+    return f"It should be {'refuted' if is_trace_missing else 'unreachable'}."
 
 
 def _totals(results: Sequence[Result]) -> str:

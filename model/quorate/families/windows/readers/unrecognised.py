@@ -106,6 +106,12 @@ def other_folder(folder: Path) -> InputError | None:
             "and check the folder of the collected exports",
             shown(folder),
         )
+    if any(entry.suffix == ".py" for entry in entries):
+        return InputError(
+            "quorate found no cluster in this folder, and runs Python only on request; to check "
+            "specs, name their files, or pass the folder to quorate verify",
+            shown(folder),
+        )
     return _not_recognised("quorate does not recognise the files in this folder", shown(folder))
 
 
