@@ -94,11 +94,11 @@ verify: $(RUNTIME)
 
 verify-rest: $(RUNTIME)
 	$(VENV)/bin/python -m proofs.runner $@ --certificates $(CERTIFICATES)
-	@$(VENV)/bin/python diagrams/draw.py
+	@$(VENV)/bin/python diagrams/draw.py build/diagrams
 
 verify-all: $(RUNTIME)
 	$(VENV)/bin/python -m proofs.runner $@ --certificates $(CERTIFICATES)
-	@$(VENV)/bin/python diagrams/draw.py $(REDRAW)
+	@$(VENV)/bin/python diagrams/draw.py diagrams $(REDRAW)
 	@touch $(CERTIFIED)
 
 diagrams: REDRAW = --all

@@ -1,6 +1,9 @@
 """Draws the gallery's diagrams of clusters as a user would with `--diagram`, and copies the others.
 
-Run this after `make verify` has written build/gallery. With `--all`, no diagram is skipped.
+python diagrams/draw.py FOLDER [--all]
+
+Run this after `make verify` has written build/gallery. Without `--all`, a diagram is skipped if the
+one in diagrams/ shows the same counterexample.
 """
 
 import hashlib
@@ -80,31 +83,33 @@ def dot_of(folder: Path, command: str) -> str:
         return dot.read_text(encoding="utf-8")
 
 
-def draw(name: str, folder: Path, command: str, without_fix: str) -> None:
+def draw(file: Path, folder: Path, command: str, without_fix: str) -> None:
     """Draw a diagram if its counterexample has changed, because the search for a fix is slow."""
     digest = hashlib.sha256(without_fix.encode()).hexdigest()
-    stamp, kept = f"<!-- counterexample {digest[:16]} -->\n", HERE / f"{name}.svg"
+    stamp, kept = f"<!-- counterexample {digest[:16]} -->\n", HERE / file.name
     if "--all" in sys.argv or not (kept.exists() and stamp in kept.read_text(encoding="utf-8")):
         # Files under version control must not depend on the installed Graphviz.
         picture = svg(dot_of(folder, command), embedded=True)
-        kept.write_text(picture + stamp, encoding="utf-8", newline="\n")
+        file.write_text(picture + stamp, encoding="utf-8", newline="\n")
 
 
-def main() -> None:
-    shutil.copy(VERIFIED / "runs.txt", HERE)
+def main(output: Path) -> None:
+    output.mkdir(parents=True, exist_ok=True)
+    shutil.copy(VERIFIED / "runs.txt", output)
     page = (HERE / "README.md").read_text(encoding="utf-8")
     for name in re.findall(r"\(([a-z0-9-]+)\.svg\)", page):
+        file = output / f"{name}.svg"
         if name in DIAGRAMS:
             folder, command = DIAGRAMS[name]
             quick_command = f"{command} --no-fixes" if command.startswith("check") else command
-            draw(name, folder, command, dot_of(folder, quick_command))
+            draw(file, folder, command, dot_of(folder, quick_command))
         elif name in WITH_FIXES:
             path, title = WITH_FIXES[name]
             command = shlex.join(["check", path, "--property", title])
-            draw(name, PROOFS, command, (VERIFIED / f"{name}.dot").read_text(encoding="utf-8"))
+            draw(file, PROOFS, command, (VERIFIED / f"{name}.dot").read_text(encoding="utf-8"))
         else:
-            shutil.copy(VERIFIED / f"{name}.svg", HERE)
+            shutil.copy(VERIFIED / file.name, file)
 
 
 if __name__ == "__main__":
-    main()
+    main(Path(sys.argv[1]).resolve())

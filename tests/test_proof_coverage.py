@@ -8,11 +8,11 @@ import pytest
 
 import quorate
 from proofs.runner import summary
-from proofs.runner.quick import PROOFS, family_of, gallery_names, property_of, quick_claims
+from proofs.runner.gallery import replayed_trace, stored_traces
+from proofs.runner.quick import PROOFS, family_of, property_of, quick_claims
 from quorate.analysis.examples import cluster_examples, files_of
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.claim_files import claims_with_files, queries_of
-from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import Query, QueryKind
 from quorate.families.glossary.properties import VARIANTS, sections
 from quorate.families.kit.partial.spec import PartialFaults
@@ -26,6 +26,7 @@ from quorate.families.windows.readers import Imported, read_cluster
 from quorate.families.windows.recovery import model as recovery
 from quorate.report.files.labels import labels
 from quorate.report.files.pictures import picture_name
+from quorate.system.traces import from_line
 
 pytestmark = pytest.mark.slow
 
@@ -169,9 +170,15 @@ def test_split_brain_is_proved_in_each_quorum_mode_for_an_example_and_for_any_si
     assert {claim.subject.rule for claim in own if claim not in general} == set(QUORUM_RULES)
 
 
-def test_every_diagram_of_the_gallery_is_drawn():
+def test_every_stored_trace_is_drawn_replays_and_refutes_its_property():
     label_of = labels(claim.subject for claim in all_claims()).__getitem__
-    assert set(gallery_names()) <= {picture_name(query, label_of) for query in queries_of(claims())}
+    queries = {
+        picture_name(query, label_of): query
+        for query in queries_of(claims())
+        if query.kind is not QueryKind.COVER
+    }
+    for name, line in stored_traces().items():
+        assert len(replayed_trace(queries[name], line)) == len(from_line(line)["steps"]), name
 
 
 def test_every_line_of_the_summary_has_claims():
@@ -213,15 +220,3 @@ def test_every_liveness_claim_is_also_asked_without_fairness():
 
 def test_windows_mutants_are_tried_on_clusters_that_a_person_can_check():
     assert max(len(query.claim.subject.nodes) for query in windows_mutants()) <= 5
-
-
-def title(query: Query) -> str:
-    return f"{query.claim.subject.name}: {query.title}"
-
-
-def test_a_membership_mutant_refutes_its_claim():
-    """As `make verify-all` finds for each of them; here one in eight is tried."""
-    of = membership.MembershipScenario
-    for query in [q for q in windows_mutants() if isinstance(q.claim.scenario, of)][::8]:
-        (result,) = decide_batch([query], 600.0, certify=False)
-        assert result.as_expected is True, title(query)

@@ -1,6 +1,7 @@
 """The folders, parts and summary of `make verify`, and the source that its pages quote."""
 
 import re
+from collections import namedtuple
 from dataclasses import replace
 from pathlib import Path
 
@@ -8,13 +9,21 @@ import pytest
 
 import quorate
 from proofs.runner import hints, summary
+from proofs.runner.gallery import with_stored_trace
+from proofs.runner.limits import GIVEN_UP, SHORT, Schedule
 from proofs.runner.quick import PROOFS, node_count
 from quorate.analysis.show import show
 from quorate.checker.claim import Expectation, named
 from quorate.checker.claim_files import claims_with_files, load_claims, queries_of
-from quorate.checker.query import NeverHappens, ProofFound
-from quorate.checker.results import Result
+from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.portfolio import followed
+from quorate.checker.parallel.executor import GivenQueries, Work
+from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind
+from quorate.checker.results import TIMED_OUT, Result
 from quorate.errors import InputError
+from quorate.families.windows.config import Cluster, Node, NodeMajority
+from quorate.families.windows.membership.claims.catalogue import split_brain_needs_force
+from quorate.report.text.verify import failure_lines
 from quorate.system import Refuted, Trace, Unknown
 
 ROOT = PROOFS.parent
@@ -159,3 +168,101 @@ def test_a_claim_file_points_to_rules_that_exist(name):
     for file, functions in re.findall(r"(\S+\.py)(?: \((.*?)\))?", table):
         source = Path(ROOT, package, file).read_text("utf-8")
         assert all(f"def {function}(" in source for function in re.findall(r"`(\w+)`", functions))
+
+
+def scheduled(answers):
+    """Run a `Schedule`. `answers` has a function of the time limit for each query's title.
+
+    Return the queries asked with their limits, the titles announced, and the results by title.
+    """
+    queries = [
+        Query(SimpleClaim(title, SimpleScenario(title.split()[0])), QueryKind.CLAIM)
+        for title in answers
+    ]
+    asked, announced = [], []
+
+    def ask(work):
+        for query in (queries[place] for place in work.asked):
+            asked.append((query.title, work.seconds))
+            yield Result(query, answers[query.title](work.seconds), 0.0, {})
+
+    schedule = Schedule(20, lambda result: announced.append((result.title, len(asked))))
+    work = Work(queries, range(len(queries)), 240, False, GivenQueries(queries))
+    results = {result.title: result for result in schedule.results(work, ask)}
+    assert results.keys() == answers.keys()
+    return asked, announced, results
+
+
+SimpleScenario = namedtuple("SimpleScenario", "family")
+
+
+class SimpleClaim(namedtuple("SimpleClaim", "title scenario")):
+    expectation, is_warning = Expectation.HOLDS, False
+
+
+def needs(seconds, answer):
+    return lambda limit: answer if limit >= seconds else Unknown(TIMED_OUT, "")
+
+
+def test_a_failure_is_announced_at_once_and_shortens_the_limit_of_its_family():
+    asked, announced, results = scheduled(
+        {"etcd 1": needs(1, REFUTED), "corosync": needs(9, PROVED), "etcd 2": needs(9, PROVED)}
+    )
+    assert asked == [("etcd 1", 20), ("etcd 2", SHORT), ("corosync", 20)]
+    assert announced == [("etcd 1", 1), ("etcd 2", 3)]
+    assert results["etcd 2"].reason.endswith(GIVEN_UP)
+    assert "--timeout" not in results["etcd 2"].reason
+
+
+def test_without_a_failure_a_slow_query_gets_the_full_limit():
+    asked, announced, results = scheduled({"etcd 1": needs(99, PROVED), "etcd 2": needs(9, PROVED)})
+    assert asked == [("etcd 1", 20), ("etcd 2", SHORT), ("etcd 1", 240), ("etcd 2", 240)]
+    assert not announced
+    assert all(result.as_expected for result in results.values())
+
+
+def test_a_late_failure_spares_the_other_slow_queries():
+    asked, announced, _ = scheduled({"etcd 1": needs(99, REFUTED), "etcd 2": needs(999, PROVED)})
+    assert asked == [("etcd 1", 20), ("etcd 2", SHORT), ("etcd 1", 240)]
+    assert [title for title, _ in announced] == ["etcd 1", "etcd 2"]
+
+
+@pytest.mark.slow
+def test_each_failed_property_is_named_once_with_refuted_properties_first():
+    results = [r for r in expected_results("split_brain.py") if r.is_claim]
+    forced = next(result for result in results if result.claim.name == "no-split-brain-if-forced")
+    [trace] = (r.answer for r in decide_batch([forced.query], 60, certify=False))
+    unforced = [result for result in results if result.claim.name == "no-split-brain"]
+    false_claim = replace(forced.claim, expectation=Expectation.HOLDS)
+    lines = [
+        *failure_lines(
+            [
+                *(replace(result, answer=Unknown(TIMED_OUT, "")) for result in unforced),
+                replace(forced, answer=PROVED),
+                Result(replace(forced.query, claim=false_claim), trace, 0.0, {}),
+            ]
+        )
+    ]
+    assert lines[0] == f"Refuted: no-split-brain-if-forced, on {forced.claim.subject.name}"
+    assert "Split brain is possible" in lines[1]
+    assert lines[2:] == ["Unknown: no-split-brain"]
+
+
+@pytest.mark.slow
+def test_a_stored_trace_stays_while_it_replays_and_none_is_shorter():
+    cluster = Cluster("four", tuple(map(Node, "ABCD")), NodeMajority())
+    query = Query(split_brain_needs_force(cluster), QueryKind.CLAIM)
+
+    def along(*path):
+        claim, model = query.claim, query.model()
+        answer = followed(model.system, claim.make_property(model), path, lambda: 60.0)
+        return Result(query, answer, 0.0, {})
+
+    [short] = decide_batch([query], 60, certify=False)
+    actions = [step.action for step in short.trace.steps]
+    long = along("crash", *actions)
+    assert len(long.trace) > len(short.trace)
+    assert with_stored_trace(long, short.trace_line()).trace_line() == short.trace_line()
+    assert with_stored_trace(short, long.trace_line()) is short
+    harmless = replace(short, answer=replace(short.answer, trace=Trace(short.trace.initial)))
+    assert with_stored_trace(long, harmless.trace_line()) is long

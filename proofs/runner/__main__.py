@@ -10,24 +10,29 @@ from pathlib import Path
 import click
 
 from proofs.runner import hints, summary
-from proofs.runner.quick import gallery_names, quick_claims
-from quorate.analysis.check import file_labels
+from proofs.runner.gallery import draw_failures, draw_gallery
+from proofs.runner.limits import GIVEN_UP, SHORT, Schedule, ScheduledLimits
+from proofs.runner.quick import quick_claims
 from quorate.analysis.verify import verify
-from quorate.checker.parallel.run import Limits
+from quorate.checker.results import Result
 from quorate.cli.errors import exit_code
-from quorate.cli.publishing import publish
+from quorate.cli.publishing import publish, publishing_bugs, publishing_errors
 from quorate.cli.streams import Printer, ProgressLog, StatusLine, complain
-from quorate.report.files.gallery import PAGE, write_gallery
-from quorate.report.files.pictures import picture_name
+from quorate.report.files.gallery import PAGE
 from quorate.report.formats import Formats
 from quorate.report.reports import VerifyReport
-from quorate.report.text import verify as verify_text
+from quorate.report.text.results import run_lines
+from quorate.report.text.verify import by_property, failure_lines
+from quorate.text import written
 
 BUILD = Path("build")
-GALLERY, HINTS = BUILD / "gallery", BUILD / "hints"
+GALLERY, FAILURES, HINTS = BUILD / "gallery", BUILD / "failures", BUILD / "hints"
 
 SECONDS = 240
 """The slowest proofs take a third of the default time limit, which a busy machine could exceed."""
+
+QUICK_SECONDS = 20
+"""The queries of `make verify` take less than half of this, unless a rule is broken."""
 
 SELECTIONS = {
     "verify": quick_claims,
@@ -37,66 +42,82 @@ SELECTIONS = {
 }
 """The claims that each make target checks. None stands for all of them."""
 
+DRAWING = ("verify", "verify-all")
+"""The targets that draw the gallery."""
+
 
 @click.command()
 @click.argument("target", type=click.Choice([*SELECTIONS]))
 @click.option("--certificates", type=Path, help="Folder for proof certificates.")
 def main(target: str, certificates: Path | None) -> int:
-    if target != "hints":
-        hints.unpack(HINTS)
-    table = BUILD / f"{target}.txt"
-    report = verify(
-        "proofs",
-        select=SELECTIONS[target],
-        gallery=GALLERY if target == "verify-all" else None,
-        certificates=certificates,
-        table=table,
-        hints=HINTS,
-        limits=Limits(SECONDS, render=target == "verify"),
-        progress=(StatusLine() if sys.stderr.isatty() else ProgressLog()).write,
-    )
-    if target == "verify":
-        draw_gallery(report)
-    if target == "hints" and report.exit_code == 0:
-        hints.pack(HINTS, report)
+    formats = Formats(junit=BUILD / f"{target}.xml", command="verify")
+    printer = Printer(leaves_files=True)
+    with publishing_bugs(formats):
+        with publishing_errors(formats):
+            report = checked(target, certificates, printer)
+        errors = [*report.errors, *publish([report.report], formats)]
     for reason in report.written.failed:
         complain(reason)
-    errors = publish([report.report], Formats(junit=table.with_suffix(".xml"), command="verify"))
-    printer = Printer(leaves_files=True)
-    printer.lines(last_screen(report, target, table))
-    printer.end([*report.errors, *errors])
+    printer.lines(last_screen(report, target))
+    printer.end(errors)
+    # Only now is it certain that the exit code agrees with the verdict.
+    printer.lines([verdict_line(report)])
+    printer.end([])
     return report.exit_code
 
 
-def draw_gallery(report: VerifyReport) -> None:
-    """Draw the diagrams that `make verify-all` chose, and any unexpected counterexample."""
-    [label_of] = file_labels([report.loaded])
-    refuted = {
-        picture_name(result.query, label_of): result
-        for result in report.results
-        if result.counterexample is not None
-    }
-    unexpected = [name for name, result in refuted.items() if not result.as_expected]
-    names = dict.fromkeys([*gallery_names(), *unexpected])
-    shown = [refuted[name] for name in names if name in refuted]
-    write_gallery(shown, GALLERY, label_of, report.written, every=True)
+def checked(target: str, certificates: Path | None, printer: Printer) -> VerifyReport:
+    """Check the target's claims and draw them. Each unexpected result is printed at once."""
+    status = StatusLine() if sys.stderr.isatty() else ProgressLog()
+
+    def announce(result: Result) -> None:
+        if isinstance(status, StatusLine):
+            status.write("")
+        subject = written(result.claim.subject.name)
+        reason = f" ({result.reason})" if result.reason else ""
+        printer.lines([f"{written(result.title)}, on {subject}: {result.verdict_text}{reason}"])
+
+    if target != "hints":
+        hints.unpack(HINTS)
+    schedule = Schedule(QUICK_SECONDS if target == "verify" else SECONDS, announce)
+    report = verify(
+        "proofs",
+        select=SELECTIONS[target],
+        certificates=certificates,
+        table=BUILD / f"{target}.txt",
+        hints=HINTS,
+        limits=ScheduledLimits(SECONDS, render=target in DRAWING, schedule=schedule),
+        progress=status.write,
+    )
+    if target in DRAWING:
+        draw_gallery(report, GALLERY, choose_again=target == "verify-all")
+    if target == "hints" and report.exit_code == 0:
+        hints.pack(HINTS, report)
+    return replace(report, results=draw_failures(report, FAILURES))
 
 
-def last_screen(report: VerifyReport, target: str, table: Path) -> Iterator[str]:
-    results = report.results
-    yield from verify_text.lines(results, quiet=True)
-    yield from summary.lines(results)
-    expected = sum(result.as_expected is True for result in results)
-    tally = f"{expected} of {len(results)} claims, mutants and covers have the expected result"
-    yield f"{replace(report.report, tally=tally).verdict}."
+def last_screen(report: VerifyReport, target: str) -> Iterator[str]:
+    yield from summary.lines(report.results)
+    if failures := by_property(report.results):
+        yield from run_lines(failures[0][0]) if failures[0][0].run else [""]
+        yield from failure_lines(report.results)
+    if any(result.reason.endswith(GIVEN_UP) for result in report.results):
+        yield f"After a failure, each further query of the same family got only {SHORT:g} seconds."
     if report.errors:
         return
-    if report.written.drawn:
+    if report.written.drawn and not failures:
         yield f"Gallery of {len(report.written.drawn)} counterexamples: {GALLERY / PAGE}"
-    yield f"Table of all results: {table}"
-    if target == "verify":
+    yield f"All results: {BUILD / target}.txt and {BUILD / target}.xml"
+    if target == "verify" and not failures:
         certificates = "" if report.written.proofs else "certificates, "
         yield f"Left for make verify-all: {certificates}other clusters and most protocols."
+
+
+def verdict_line(report: VerifyReport) -> str:
+    results = report.results
+    expected = sum(result.as_expected is True for result in results)
+    tally = f"{expected} of {len(results)} claims, mutants and covers have the expected result"
+    return f"{replace(report.report, tally=tally).verdict}."
 
 
 if __name__ == "__main__":

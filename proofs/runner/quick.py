@@ -3,6 +3,7 @@
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from pathlib import Path
 
+from proofs.runner.gallery import stored_traces
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.query import queries_about
 from quorate.checker.specs.files import SpecScenario
@@ -16,6 +17,7 @@ IN_FULL = (
     "split_brain.py",
     "ordering.py",
     "failover.py",
+    "settings.py",
     "windows/minority_rule.py",
     "specs/windows_2008.py",
     "specs/two_phase.py",
@@ -44,12 +46,6 @@ def quick_claims(files: Mapping[Claim, Path]) -> set[Claim]:
     return chosen | {claim for claim in files if (claim.subject, claim.name) in conditions}
 
 
-def gallery_names() -> list[str]:
-    """Return the names of the diagrams that `make verify-all` chose for the gallery."""
-    runs = (PROOFS.parent / "diagrams" / "runs.txt").read_text(encoding="utf-8")
-    return [line.split()[0] for line in runs.splitlines()]
-
-
 def family_of(claim: Claim) -> str:
     if isinstance(claim.scenario, SpecScenario):
         return "protocols"
@@ -66,7 +62,7 @@ def node_count(claim: Claim) -> int:
 
 
 def _in_gallery(claims: Mapping[Claim, Path]) -> Iterator[Claim]:
-    names = set(gallery_names())
+    names = stored_traces()
     label_of = labels(claim.subject for claim in claims).__getitem__
     for claim in claims:
         queries = queries_about(claim, thorough=True)

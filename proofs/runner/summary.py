@@ -1,4 +1,4 @@
-"""The last screen of `make verify`: one line for each subject."""
+"""The summary of `make verify`: one line for each subject."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
@@ -77,7 +77,7 @@ def _row(subject: Subject, results: Sequence[Result]) -> tuple[str, ...]:
     outcomes = {result.as_expected for result in results}
     if outcomes != {True}:
         verdict = "FAILED" if False in outcomes else "UNKNOWN"
-        return subject.title, f"{verdict}, see above", "", caught
+        return subject.title, f"{verdict}, see below", "", caught
     proved = _proved_sizes(results)
     if subject.properties:
         # The statement holds only for the sizes at which all of its properties were proved.
