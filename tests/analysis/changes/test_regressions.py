@@ -9,7 +9,6 @@ import pytest
 import quorate
 from quorate.analysis.examples import cluster_examples, files_of
 from quorate.checker.results import Mark
-from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -106,10 +105,7 @@ WORSE = {
 }
 
 
-@pytest.mark.parametrize(
-    ("name", "earlier", "changes", "old_text"), one_in(2, [*WORSE.values()]), ids=WORSE
-)
-@pytest.mark.sampled
+@pytest.mark.parametrize(("name", "earlier", "changes", "old_text"), WORSE.values(), ids=WORSE)
 def test_a_worsening_edit_fails(tmp_path, name, earlier, changes, old_text):
     report = compared(tmp_path, name, earlier, changes)
     assert report.exit_code == 1
@@ -148,7 +144,6 @@ HARMLESS = {
 
 
 @pytest.mark.parametrize(("name", "earlier", "changes"), HARMLESS.values(), ids=HARMLESS)
-@pytest.mark.sampled
 def test_a_harmless_edit_passes(tmp_path, name, earlier, changes):
     report = compared(tmp_path, name, earlier, changes)
     assert report.exit_code == 0, [one.text for one in report.clusters[0].regressions]

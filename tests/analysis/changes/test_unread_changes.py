@@ -75,7 +75,15 @@ def lines_of_examples():
                     yield name, str(path), index
 
 
-@pytest.mark.parametrize(("name", "path", "index"), one_in(130, [*lines_of_examples()]))
+def one_line_of_each_format():
+    """In CI, one line represents the others that have the same syntax."""
+    formats = {}
+    for name, path, index in lines_of_examples():
+        formats.setdefault(Path(path).suffix, []).append((name, path, index))
+    return [row for rows in formats.values() for row in one_in(len(rows), rows)]
+
+
+@pytest.mark.parametrize(("name", "path", "index"), one_line_of_each_format())
 def test_same_requires_that_a_reader_understood_the_line(name, path, index):
     """The line gets a word that no program knows, and the change replaces it with another."""
     files = {str(path): text for path, text in example(name).items()}
@@ -169,7 +177,7 @@ def edited(files):
     return compared(base, head)
 
 
-@pytest.mark.parametrize(("code", "files"), one_in(6, EDITS))
+@pytest.mark.parametrize(("code", "files"), EDITS)
 def test_only_a_harmless_change_passes_beside_an_unread_part(code, files):
     assert edited(files).exit_code == code
 
@@ -205,7 +213,6 @@ NEW_FILES = [
 
 
 @pytest.mark.parametrize(("code", "base", "path", "text"), NEW_FILES, ids=range(len(NEW_FILES)))
-@pytest.mark.sampled
 def test_a_new_file_that_acts_on_a_cluster_is_never_the_same(code, base, path, text):
     report = compared(base, {path: text})
     statuses = [cluster.status.value for cluster in report.clusters]
@@ -277,7 +284,7 @@ ORDERS = [
 ]
 
 
-@pytest.mark.parametrize(("code", "files"), one_in(5, ORDERS))
+@pytest.mark.parametrize(("code", "files"), ORDERS)
 def test_a_start_order_must_stay_while_both_resources_do(code, files):
     report = edited(files)
     texts = [finding.text for finding in report.report.findings]
