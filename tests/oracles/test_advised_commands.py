@@ -17,10 +17,13 @@ from quorate.families.pacemaker.advice.edits import edits_of
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.readers.files import read_cib
 
-pytestmark = pytest.mark.skipif(
-    not all(map(shutil.which, ("pcs", "crm", "cibadmin", "fence_virsh"))),
-    reason="needs pcs, crmsh, Pacemaker and the fence agents",
-)
+pytestmark = [
+    pytest.mark.usefixtures("asked_once"),
+    pytest.mark.skipif(
+        not all(map(shutil.which, ("pcs", "crm", "cibadmin", "fence_virsh"))),
+        reason="needs pcs, crmsh, Pacemaker and the fence agents",
+    ),
+]
 
 BACK, TWICE = "comes-back-after-crash of app", "no-dual-activity of app"
 SPLIT, BESIDE = "survives-partition(1)", "runs-with-dependencies of app"
@@ -189,7 +192,6 @@ def holds(config, title):
 
 @pytest.mark.parametrize("tool", ["pcs", "crm"])
 @pytest.mark.parametrize(("xml", "decision", "title"), CASES.values(), ids=CASES)
-@pytest.mark.sampled
 def test_commands_repair_the_claim_and_their_undo_restores(tmp_path, xml, decision, title, tool):
     (file := tmp_path / "cib.xml").write_text(xml, encoding="utf-8")
     before = read_cib(xml)[0]

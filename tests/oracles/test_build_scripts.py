@@ -14,10 +14,13 @@ from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Selection
 from quorate.families.pacemaker.family import Pacemaker
 
-pytestmark = pytest.mark.skipif(
-    not all(map(shutil.which, ("pcs", "crm", "cibadmin", "fence_virsh"))),
-    reason="needs pcs, crmsh, Pacemaker and the fence agents",
-)
+pytestmark = [
+    pytest.mark.usefixtures("asked_once"),
+    pytest.mark.skipif(
+        not all(map(shutil.which, ("pcs", "crm", "cibadmin", "fence_virsh"))),
+        reason="needs pcs, crmsh, Pacemaker and the fence agents",
+    ),
+]
 
 EMPTY = """<cib validate-with="pacemaker-3.8" crm_feature_set="3.16.1" epoch="1" num_updates="0"
 admin_epoch="0"><configuration><crm_config/><nodes><node id="1" uname="a"/><node id="2" uname="b"/>
@@ -113,7 +116,6 @@ def verdicts(config):
 
 
 @pytest.mark.parametrize("script", SCRIPTS.values(), ids=SCRIPTS)
-@pytest.mark.sampled
 def test_the_real_tools_build_the_same_cluster(tmp_path, script):
     (cib := tmp_path / "cib.xml").write_text(EMPTY, encoding="utf-8")
     subprocess.run(

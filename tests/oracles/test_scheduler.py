@@ -64,7 +64,6 @@ def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows(count):
         2637,
     ],
 )
-@pytest.mark.sampled
 def test_clusters_at_the_limits_of_the_model_give_no_difference(seed):
     comparison = scheduler.compare_seed(seed, features=False)
     assert comparison.counts["clusters"] == 1

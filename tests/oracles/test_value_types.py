@@ -12,9 +12,6 @@ import pytest
 from tests.oracles import values
 from tests.sweeping import one_in
 
-SAMPLE = 8
-"""CI tries about this many good values for each program, and as many bad ones."""
-
 MODULES = {
     own.name: import_module(f"{values.__name__}.{own.name}")
     for own in pkgutil.iter_modules(values.__path__)
@@ -22,17 +19,17 @@ MODULES = {
 
 
 def cases():
+    """CI tries one good and one bad value of each type."""
+    types = {}
     for program, module in MODULES.items():
-        for is_valid in (True, False):
-            rows = [
-                (program, name, text, is_valid)
-                for name, kind in module.settings()
-                for text in (kind.good if is_valid else kind.bad)
-            ]
-            yield from one_in(len(rows) // SAMPLE + 1, rows)
+        for name, kind in module.settings():
+            for is_valid, texts in ((True, kind.good), (False, kind.bad)):
+                rows = types.setdefault((program, kind.good, kind.bad, is_valid), [])
+                rows += ((program, name, text, is_valid) for text in texts)
+    return [row for rows in types.values() for row in one_in(len(rows), rows)]
 
 
-@pytest.mark.parametrize(("program", "name", "text", "is_valid"), [*cases()])
+@pytest.mark.parametrize(("program", "name", "text", "is_valid"), cases())
 def test_both_agree_on_a_value(tmp_path, program, name, text, is_valid):
     module = MODULES[program]
     if not all(map(shutil.which, module.PROGRAMS)):
