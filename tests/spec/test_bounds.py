@@ -8,7 +8,7 @@ import quorate as q
 from tests.analysis.specs.test_export import needs_tlc, tlc
 from tests.cli.running import quorate
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 SHOP = """\
 from dataclasses import dataclass
@@ -85,16 +85,15 @@ def check(path, *options):
 
 
 def results(path):
-    return [
-        r for r in json.loads(check(path, "--json").stdout)[0]["findings"] if r["claim"] == "ok"
-    ]
+    [report] = json.loads(check(path, "--json").stdout)
+    return [result for result in report["findings"] if result["claim"] == "ok"]
 
 
 def test_larger_sizes_are_searched_with_a_larger_capacity_if_there_is_no_proof(write):
     path = write(
         SHOP, sizes="(2, q.ANY)", options="ordered=True", holds="len(self.in_flight()) < 3"
     )
-    last = check(path, "--timeout", "10").stdout.splitlines()[-1]
+    last = check(path, "--timeout", "10", "--property", "ok").stdout.splitlines()[-1]
     assert "REFUTED in 3 steps for 3 Node with network_capacity = 3" in last
 
 

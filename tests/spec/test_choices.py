@@ -167,8 +167,8 @@ class Dice(q.Spec):
         return self.total != 21
 
 
-def checked(spec):
-    queries = [Query(claim, QueryKind.CLAIM) for claim in spec_claims(spec, Settings())]
+def checked(spec, settings=None):
+    queries = [Query(claim, QueryKind.CLAIM) for claim in spec_claims(spec, settings or Settings())]
     results = complete_results(
         [next(decide_batch([query], 20, certify=False)) for query in queries]
     )
@@ -216,7 +216,8 @@ def test_a_spec_that_chooses_is_proved_for_any_size():
     ],
 )
 def test_a_counterexample_shows_its_picks(spec, expected):
-    run = next(result.run for result in checked(spec) if result.run)
+    settings = Settings({"Node": (2,)} if spec is Careless else {})
+    run = next(result.run for result in checked(spec, settings) if result.run)
     assert expected in run.text
     assert "picks" in run.picture()
     assert json.loads(json.dumps(run.explanation.itf()))["states"]

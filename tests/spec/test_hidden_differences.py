@@ -3,6 +3,7 @@
 import pytest
 
 import quorate
+from quorate.checker.parallel.run import InProcessLimits
 from tests.spec.compiler.agreement import module_of
 
 pytestmark = [pytest.mark.newest, pytest.mark.slow]
@@ -28,7 +29,7 @@ class Cell:
 
 def findings(source):
     spec = module_of(HEAD + source)["Tested"]
-    (report,) = quorate.check(spec, limits=quorate.Limits(processes=1)).to_json()
+    (report,) = quorate.check(spec, limits=InProcessLimits()).to_json()
     return {finding["claim"]: finding for finding in report["findings"]}
 
 

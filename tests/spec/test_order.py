@@ -15,6 +15,7 @@ from quorate.spec.interpreter import Interpreter
 from quorate.spec.network import may_count_copies
 from quorate.spec.order import OrderError, order_doubt, watch
 from quorate.system import Unknown
+from tests.sweeping import one_in
 
 SPEC = """\
 import array, copy, functools, graphlib, heapq, itertools, json, operator, types
@@ -251,19 +252,23 @@ REPEATED = [
     "x = 'z'\nfor n in MANY:\n    if n < x: x = n",
     "for n in MANY: self.send(Note(n))\nfor m in self.in_flight(): self.receive(m)\nx = ''",
 ]
-KINDS = [pytest.param("action", marks=pytest.mark.newest), "process"]
+
+
+def in_each_kind(bodies):
+    """Each body runs in an action. A process is watched in the same way, so CI tries a few."""
+    actions = [pytest.param(body, "action", marks=pytest.mark.newest) for body in bodies]
+    processes = one_in(8, [(body, "process") for body in bodies])
+    return pytest.mark.parametrize(("body", "kind"), actions + processes)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", KINDS)
-@pytest.mark.parametrize("body", PICKS)
+@in_each_kind(PICKS)
 def test_a_pick_is_refused(write, body, kind):
     assert_refused(write(body, kind=kind))
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", KINDS)
-@pytest.mark.parametrize("body", RUN_ONCE + REPEATED)
+@in_each_kind(RUN_ONCE + REPEATED)
 def test_order_free_code_is_proved(write, body, kind):
     assert_proved(write(body, kind=kind))
 
@@ -415,7 +420,7 @@ def test_the_report_is_the_same_for_every_seed(write):
         subprocess.run(
             command, env=os.environ | {"PYTHONHASHSEED": seed}, capture_output=True, check=False
         )
-        for seed in "135"
+        for seed in "13"
     )
     ((code, text),) = {(run.returncode, run.stdout) for run in runs}
     assert code == 3

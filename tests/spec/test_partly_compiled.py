@@ -133,7 +133,7 @@ def test_an_invariant_is_proved_while_omitted_code_is_only_searched(tmp_path, pa
 @pytest.mark.parametrize("size", [4, 11])
 def test_a_bug_at_a_larger_size_is_found_and_replayed(tmp_path, size):
     text = lock(guard="node not in self.events", record="self.events.append(node)", breaks_at=size)
-    code, results = checked(tmp_path, text, "--timeout", "8")
+    code, results = checked(tmp_path, text, "--timeout", "8", "--property", "alone")
     assert (code, results["alone"]["trace"]["initial"]["size of Node"]) == (1, size)
     shown = quorate("show", results["alone"]["trace_line"], "--claims", "spec.py", cwd=tmp_path)
     assert f"node{size}" in shown.stdout

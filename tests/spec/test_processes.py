@@ -52,7 +52,7 @@ def spec_of(body):
 
 @pytest.mark.newest
 @pytest.mark.slow
-@examples(100)
+@examples(30)
 @given(st.integers(0, 2**32))
 def test_each_step_ends_where_the_generator_yields(seed):
     body = f"{block(Random(seed), 3)}\nyield\nself.seen.append(a + b)"

@@ -4,7 +4,7 @@ import pytest
 
 from tests.cli.running import quorate
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 SPEC = """\
 from dataclasses import dataclass

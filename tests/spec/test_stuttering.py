@@ -1,9 +1,8 @@
 """An abstract spec needs no property, and a refinement that only stutters gets a warning."""
 
-import subprocess
-import sys
-
 import pytest
+
+from tests.cli.running import quorate
 
 SPEC = """\
 import quorate as q
@@ -34,6 +33,5 @@ class Concrete(q.Spec):
 def test_only_a_constant_mapping_gets_the_warning(tmp_path, factor, code, warns):
     path = tmp_path / "counter.py"
     path.write_text(SPEC.replace("FACTOR", str(factor)), encoding="utf-8")
-    command = [sys.executable, "-m", "quorate", "check", str(path), "--jobs", "1"]
-    run = subprocess.run(command, capture_output=True, text=True, check=False)
+    run = quorate("check", path, "--jobs", "1")
     assert (run.returncode, "only stutters" in run.stdout) == (code, warns)

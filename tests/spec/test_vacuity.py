@@ -4,7 +4,7 @@ import pytest
 
 import quorate as q
 from quorate.analysis.matching import Claims
-from quorate.checker.parallel.run import Limits
+from quorate.checker.parallel.run import InProcessLimits
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.specs.vacuity import why_vacuous
 from tests.cli.running import quorate
@@ -139,7 +139,7 @@ def write(folder, **parts):
 
 
 def result_of(path):
-    results = q.check(path, claims=["ok"], limits=Limits(processes=1)).results
+    results = q.check(path, claims=["ok"], limits=InProcessLimits()).results
     return next(result for result in results if result.claim.name == "ok")
 
 

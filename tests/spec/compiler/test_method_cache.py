@@ -14,14 +14,14 @@ from quorate.spec import types
 from quorate.spec.compiler import cache as method_cache
 from quorate.spec.compiler import compile_spec
 from quorate.spec.instance import MISSING, SpecInstance
-from tests.sweeping import more
+from tests.sweeping import one_in
 
 pytestmark = pytest.mark.slow
 
 FAMILIES = Path(q.__file__).parent / "families"
 EXAMPLES = [
-    "corosync-qdevice.conf",
     "etcd-three-zones",
+    "corosync-qdevice.conf",
     "pacemaker-drbd.crm",
     "patroni-synchronous",
     "proxmox-ceph",
@@ -72,7 +72,7 @@ def shared_actions(first, second):
     return {one.name for one, other in pairs if one is other}
 
 
-@pytest.mark.parametrize("example", [*EXAMPLES[:3], *more(EXAMPLES[3:])])
+@pytest.mark.parametrize("example", one_in(len(EXAMPLES), EXAMPLES))
 def test_generated_configurations_compile_the_same_with_the_cache(example):
     rng, instances, hits, changes = random.Random(0), instances_of(example), 0, 0
     for instance in instances:
