@@ -24,7 +24,7 @@ MISTAKES = {
     "failover threshold": (
         "windows/groups/rules/failover.py",
         ("group.may_fail_over,  # FailoverThreshold allows one more failover.", ""),
-        "failovers-within-threshold",
+        "threshold-respected",
     ),
     "fencing delay": (
         "pacemaker/fencing/spec.py",

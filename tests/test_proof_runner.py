@@ -10,7 +10,7 @@ import pytest
 import quorate
 from proofs.runner import hints, summary
 from proofs.runner.gallery import with_stored_trace
-from proofs.runner.limits import GIVEN_UP, SHORT, Schedule
+from proofs.runner.limits import GIVEN_UP, MOST_PER_FAMILY, SHORT, Schedule
 from proofs.runner.quick import PROOFS, node_count
 from quorate.analysis.show import show
 from quorate.checker.claim import Expectation, named
@@ -184,7 +184,7 @@ def scheduled(answers):
     def ask(work):
         for query in (queries[place] for place in work.asked):
             asked.append((query.title, work.seconds))
-            yield Result(query, answers[query.title](work.seconds), 0.0, {})
+            yield Result(query, answers[query.title](work.seconds), 1.0, {})
 
     schedule = Schedule(20, lambda result: announced.append((result.title, len(asked))))
     work = Work(queries, range(len(queries)), 240, False, GivenQueries(queries))
@@ -198,6 +198,10 @@ SimpleScenario = namedtuple("SimpleScenario", "family")
 
 class SimpleClaim(namedtuple("SimpleClaim", "title scenario")):
     expectation, is_warning = Expectation.HOLDS, False
+
+    @property
+    def name(self):
+        return self.title.partition(" of ")[0]
 
 
 def needs(seconds, answer):
@@ -219,6 +223,23 @@ def test_without_a_failure_a_slow_query_gets_the_full_limit():
     assert asked == [("etcd 1", 20), ("etcd 2", SHORT), ("etcd 1", 240), ("etcd 2", 240)]
     assert not announced
     assert all(result.as_expected for result in results.values())
+
+
+def test_a_property_that_times_out_after_a_failure_is_not_tried_on_further_clusters():
+    slow = {f"etcd live of {cluster}": needs(9, PROVED) for cluster in "AB"}
+    asked, announced, results = scheduled(
+        {"etcd 1": needs(1, REFUTED), **slow, "etcd 2": needs(1, PROVED)}
+    )
+    assert [title for title, _ in asked] == ["etcd 1", "etcd live of A", "etcd 2"]
+    assert [title for title, _ in announced] == ["etcd 1", "etcd live of A"]
+    assert results["etcd live of B"].reason.endswith(GIVEN_UP)
+
+
+def test_a_failed_family_has_a_total_limit():
+    others = {f"etcd {number}": needs(1, PROVED) for number in range(999)}
+    asked, _, _ = scheduled({"etcd": needs(1, REFUTED), **others, "corosync": needs(1, PROVED)})
+    assert len(asked) == MOST_PER_FAMILY + 2
+    assert asked[-1] == ("corosync", 20)
 
 
 def test_a_late_failure_spares_the_other_slow_queries():

@@ -4,21 +4,30 @@ A broken rule also breaks the lemmas of many properties that still hold, and the
 search for minutes for each of them.
 """
 
-from collections.abc import Callable, Iterator
-from contextlib import closing
+from collections.abc import Callable, Hashable, Iterable, Iterator
+from contextlib import AbstractContextManager, closing
 from dataclasses import dataclass, field, replace
+from typing import TypeAlias
 
 from proofs.runner.quick import family_of
 from quorate.checker.parallel.executor import Watch, Work
-from quorate.checker.parallel.local import LocalProcesses
+from quorate.checker.parallel.local import PORTFOLIO, LocalProcesses
 from quorate.checker.parallel.run import Limits
+from quorate.checker.query import Query
 from quorate.checker.results import MORE_TIME, Result
 from quorate.system import Unknown
 
-SHORT = 3.0
+SHORT = 2.0
 """The CPU seconds for each further query about a family that has had an unexpected result."""
 
-GIVEN_UP = "its time limit was short, because its lemmas may no longer hold after a failure"
+MOST_PER_FAMILY = 150.0
+"""The seconds for all those queries together. Without a failure, no family needs as many."""
+
+GIVEN_UP = "after a failure, a property whose lemmas may no longer hold gets little time"
+_NOT_ASKED = "it was not tried"
+
+Results: TypeAlias = AbstractContextManager[Iterator[Result]]
+Ask: TypeAlias = Callable[[Iterable[Query], float], Results]
 
 
 @dataclass
@@ -26,51 +35,77 @@ class Schedule:
     """Decides which queries to ask next, and how long each may take.
 
     A query first gets `usual_seconds`. After an unexpected result, the rest of its family gets
-    `SHORT`. At the end, undecided queries get the full limit, unless their family has `failed`.
-    `announce` is called with each unexpected result as soon as it is final.
+    `SHORT`, and a property that stays undecided is not tried on further clusters. At the end, all
+    undecided queries get the full limit, unless their family has `failed`.
     """
 
     usual_seconds: float
     announce: Callable[[Result], object]
+    """Is called with each unexpected result as soon as it is final."""
     failed: set[str] = field(default_factory=set)
 
     def results(self, work: Work, ask: Callable[[Work], Iterator[Result]]) -> Iterator[Result]:
         places = {work.queries[place]: place for place in work.asked}
-        waiting, postponed = dict(places), dict[int, Result]()
-        suspected = set(self.failed)
-        while waiting:
-            hurried = [n for query, n in waiting.items() if family_of(query.claim) in suspected]
-            seconds = SHORT if hurried else self.usual_seconds
-            part = replace(work, asked=hurried or [*waiting.values()], seconds=seconds)
-            with closing(ask(part)) as results:
+
+        def ask_only(queries: Iterable[Query], seconds: float) -> Results:
+            # Leaving the context ends the workers, whose queries are then asked again.
+            return closing(ask(replace(work, asked=[places[q] for q in queries], seconds=seconds)))
+
+        undecided: dict[Query, Result] = {}
+        for result in self._first_round(dict.fromkeys(places), ask_only):
+            if _is_open(result):
+                undecided[result.query] = result
+            else:
+                yield self._final(result)
+        while undecided:
+            for query in [query for query in undecided if _family(query) in self.failed]:
+                yield self._final(_given_up(undecided.pop(query)))
+            with ask_only(undecided, work.seconds) as results:
                 for result in results:
-                    place = waiting.pop(result.query)
-                    if _is_open(result) and seconds < work.seconds:
-                        postponed[place] = result
-                    else:
-                        yield self._final(result)
-                    if not (result.as_expected or hurried):
-                        suspected.add(family_of(result.claim))
-                        break  # This ends the workers, which may be stuck on the same family.
-        while postponed:
-            for place in [n for n, result in postponed.items() if self._has_failed(result)]:
-                yield self._final(_given_up(postponed.pop(place)))
-            with closing(ask(replace(work, asked=[*postponed]))) as results:
-                for result in results:
-                    del postponed[places[result.query]]
+                    del undecided[result.query]
                     yield self._final(result)
-                    if self._has_failed(result):
+                    if _family(result.query) in self.failed:
                         break
 
-    def _has_failed(self, result: Result) -> bool:
-        return family_of(result.claim) in self.failed
+    def _first_round(self, waiting: dict[Query, None], ask: Ask) -> Iterator[Result]:
+        spent = dict.fromkeys(self.failed, 0.0)  # Counts from a family's first unexpected result.
+        slow_properties = set[Hashable]()
+
+        def is_hopeless(query: Query) -> bool:
+            is_exhausted = spent.get(_family(query), 0.0) > MOST_PER_FAMILY
+            return is_exhausted or _property(query) in slow_properties
+
+        while waiting:
+            hurried = [query for query in waiting if _family(query) in spent]
+            with ask(hurried or waiting, SHORT if hurried else self.usual_seconds) as results:
+                for result in results:
+                    query, family = result.query, _family(result.query)
+                    del waiting[query]
+                    yield result
+                    if hurried or not result.as_expected:
+                        spent[family] = spent.get(family, 0.0) + result.seconds
+                    if _is_open(result):
+                        slow_properties.add(_property(query))
+                    if is_hopeless(query) or (family in spent and not hurried):
+                        break
+            for query in [*filter(is_hopeless, waiting)]:
+                del waiting[query]
+                yield Result(query, Unknown(f"{_NOT_ASKED}; {MORE_TIME}", PORTFOLIO), 0.0, {})
 
     def _final(self, result: Result) -> Result:
-        if not result.as_expected:
+        if not (result.as_expected or result.reason.startswith(_NOT_ASKED)):
             self.announce(result)
-            if not result.is_undecided:
-                self.failed.add(family_of(result.claim))
+        if not (result.as_expected or result.is_undecided):
+            self.failed.add(_family(result.query))
         return result
+
+
+def _family(query: Query) -> str:
+    return family_of(query.claim)
+
+
+def _property(query: Query) -> Hashable:
+    return _family(query), query.claim.name, query.kind
 
 
 def _is_open(result: Result) -> bool:
@@ -78,7 +113,7 @@ def _is_open(result: Result) -> bool:
 
 
 def _given_up(result: Result) -> Result:
-    reason = f"{result.reason.removesuffix(f'; {MORE_TIME}')}; {GIVEN_UP}"
+    reason = result.reason.replace(MORE_TIME, GIVEN_UP)
     return replace(result, answer=Unknown(reason, result.answer.engine))
 
 

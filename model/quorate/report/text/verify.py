@@ -11,10 +11,13 @@ from quorate.errors import Place
 from quorate.report.text.notes import as_sentence
 from quorate.report.text.results import reason_lines, replay_lines, row, run_lines, some, table
 from quorate.report.text.table import flowing, plain_columns
-from quorate.text import enumerated, escaped, written
+from quorate.text import abridged, enumerated, escaped, written
 
 FEW = 40
 """If there are more queries than this, each claim is one line, and a summary follows."""
+
+LISTED = 8
+"""The summary names this many undecided properties, and counts the others."""
 
 _LABELS = _REFUTED, _UNEXPECTED, _VACUOUS, _UNKNOWN = "Refuted", "Unexpected", "Vacuous", "Unknown"
 """The kinds of unexpected results, worst first."""
@@ -74,7 +77,7 @@ def failure_lines(results: Sequence[Result]) -> Iterator[str]:
         if first.picture:
             yield f"    Diagram: {Place.of(first.picture)}"
     if unknown:
-        yield flowing(f"{_UNKNOWN}: {enumerated(unknown)}")
+        yield flowing(f"{_UNKNOWN}: {enumerated(abridged(unknown, LISTED))}")
 
 
 def by_property(results: Sequence[Result]) -> list[list[Result]]:
