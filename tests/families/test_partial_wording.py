@@ -9,6 +9,7 @@ import pytest
 import quorate
 from quorate.analysis.discovery.loading import load_together
 from tests.cli.running import quorate as run
+from tests.families.databases.inputs import FIRST_FIX
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -88,4 +89,4 @@ def test_a_fix_may_remove_one_of_several_conditions(tmp_path):
     running.unlink()
     for path in folder.glob("db*/*.yml"):
         path.write_text(path.read_text("utf-8") + bootstrap, "utf-8")
-    assert "synchronous_mode" in quorate.advise(folder).repairs[0].decisions[0]
+    assert "synchronous_mode" in quorate.advise(folder, limits=FIRST_FIX).repairs[0].decisions[0]

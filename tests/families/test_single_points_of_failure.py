@@ -4,6 +4,7 @@ That fault must refute a default property about the same service, or about the w
 """
 
 from dataclasses import replace
+from functools import cache
 from itertools import product
 from random import Random
 
@@ -112,6 +113,7 @@ def narrowed(claim, kind, name, cluster):
     return restricted(claim, FaultScope((fault,)))
 
 
+@cache
 def is_refuted(claim):
     [result] = decide_batch([Query(claim, QueryKind.CLAIM)], 60, certify=False)
     return result.counterexample is not None and result.mark in {Mark.FAIL, Mark.WARNING}

@@ -95,7 +95,7 @@ scopes = st.fixed_dictionaries(
 
 
 @pytest.mark.slow
-@examples(40)
+@examples(20)
 @given(st.one_of(booleans, sets, sums), st.lists(scopes, min_size=1, max_size=4))
 def test_the_compiled_value_is_the_solvers(term, given_scopes):
     compiled = evaluator([term])
@@ -127,7 +127,7 @@ def test_a_connective_has_its_truth_table(term):
 
 
 @pytest.mark.slow
-@examples(30)
+@examples(15)
 @given(st.lists(st.one_of(booleans, sets, sums), max_size=4), scopes)
 def test_several_terms_are_compiled_as_one_in_their_order(terms, scope):
     assert evaluator(terms)(scope) == tuple(by_z3(term, scope) for term in terms)

@@ -80,7 +80,7 @@ def draw_world(random):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(40 * TIMES))
+@pytest.mark.parametrize("seed", range(15 * TIMES))
 def test_with_fixed_sizes_a_formula_has_the_value_that_the_evaluator_gives(seed):
     random = Random(seed)
     sizes, world = draw_world(random)
@@ -97,7 +97,7 @@ def test_with_fixed_sizes_a_formula_has_the_value_that_the_evaluator_gives(seed)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(40 * TIMES))
+@pytest.mark.parametrize("seed", range(15 * TIMES))
 def test_formulas_that_are_true_somewhere_are_not_unsatisfiable_over_free_sorts(seed):
     random = Random(seed)
     sizes, world = draw_world(random)

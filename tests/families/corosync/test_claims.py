@@ -160,7 +160,7 @@ def test_the_rules_for_two_rings_agree_with_the_general_ones(device):
 
 @pytest.mark.slow
 def test_a_split_is_told_with_what_it_takes_and_what_to_do(tmp_path):
-    run = running.quorate("check", write(tmp_path, 4, **TIE), "--jobs", 1)
+    run = running.quorate("check", write(tmp_path, 4, **TIE), "--no-fixes")
     assert (
         "This takes two consecutive network partitions, in which a node changes sides."
         in run.stdout

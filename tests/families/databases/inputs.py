@@ -1,9 +1,12 @@
 """Small changes of the generated clusters, and what a reader makes of them."""
 
 from benchmarks.databases import patroni_files, sentinel_files
+from quorate import Limits
 
 SYNCHRONOUS = "synchronous_mode: true\n"
 PATRONI, SENTINEL = patroni_files(), sentinel_files()
+FIRST_FIX = Limits(first_fix_within=10_000)
+"""Ends the search for fixes at the one that `advise` lists first."""
 
 
 def added(files, lines, ending=""):

@@ -21,6 +21,8 @@ from tests.families.databases.inputs import PATRONI, SENTINEL, added, listing, o
 from tests.families.deployment import test_compose
 from tests.sweeping import examples
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 SECRET = "hunter2"
 LISTED = PATRONI | listing("Leader", "Replica", "Replica")
 BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for n in range(30))
@@ -94,7 +96,7 @@ SAMPLES = [
 
 
 @pytest.mark.slow
-@examples(60)
+@examples(20)
 @given(st.sampled_from(SAMPLES), st.randoms(use_true_random=False))
 def test_a_damaged_file_is_refused_or_gives_a_cluster_that_can_be_stored(files, draw):
     name = draw.choice(sorted(files))

@@ -225,6 +225,7 @@ def test_the_doubts_about_a_property_extend_to_partial_faults():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("without_fixes")
 def test_a_named_or_required_property_fails_a_check(folder):
     path = folder({"members.txt": member_list(2)})
     settings = folder({"s.toml": "[survives]\nfreeze = 1\n"}) / "s.toml"

@@ -3,6 +3,7 @@ import pytest
 import quorate
 from benchmarks.databases import member_list, patroni_files
 from tests.families.databases.inputs import (
+    FIRST_FIX,
     PATRONI,
     SYNCHRONOUS,
     added,
@@ -253,7 +254,7 @@ def test_advise_offers_synchronous_mode_where_nothing_fails(folder):
 @pytest.mark.slow
 @pytest.mark.usefixtures("asked_once")
 def test_advise_repairs_a_diverging_replica_with_pg_rewind(folder):
-    repairs = quorate.advise(folder(NO_REWIND)).repairs
+    repairs = quorate.advise(folder(NO_REWIND), limits=FIRST_FIX).repairs
     assert [step.text for step in repairs[0].commands.make] == [
         "patronictl edit-config shop --set postgresql.use_pg_rewind=true"
     ]

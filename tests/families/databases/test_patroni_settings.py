@@ -16,6 +16,7 @@ from quorate.families.patroni.settings import DYNAMIC, LOCAL
 from tests.cli import running
 from tests.families.databases.inputs import added, conditions, notes, objections, swapped, unknown
 from tests.families.databases.test_etcd import FORCING, THREE, health, what_decides
+from tests.sweeping import more, one_in
 
 pytestmark = pytest.mark.slow
 
@@ -190,7 +191,7 @@ def test_compose_services_are_databases_by_their_settings_and_not_by_file_names(
     assert [(m.host, m.nofailover) for m in members] == [("db1", False), ("db2", True)]
 
 
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", [*range(4), *more(range(4, 8))])
 def test_writing_out_defaults_changes_nothing(load, seed):
     draw = Random(seed)
     bare = swapped(EXAMPLE, "use_pg_rewind: true", "use_slots: true")
@@ -284,31 +285,39 @@ def test_an_export_has_dead_members_and_every_flag(export, files):
     assert (members, unknown(loaded)) == ([(True, ""), (False, ""), (False, "h3")], "")
 
 
+LEAKS = [
+    changed("hosts: ", f"hosts: http://root:a@{SECRET},x@"),
+    changed("hosts: ", f"hosts: [http://root:{SECRET},x@db1:2379] #"),
+    changed("13:2379", f"13:2379\n    password:{SECRET}"),
+    changed("replicator\n", f"replicator\n        password={SECRET}\n"),
+    changed("restapi:", f"restapi:\n  auth: a:{SECRET}"),
+    changed("replicator\n", f"replicator\n        Pasword {SECRET}\n"),
+    changed(RULE, f"host all all all ldap ldapbindpasswd = {SECRET}"),
+    changed(RULE, f'host all all all ldap ldapbindpasswd="a clientcert={SECRET}"'),
+    changed(RULE, f"host all all ldapbindpasswd={SECRET} ldap"),
+    changed("/shop", f"/shop\n    pasword {SECRET}"),
+    changed("etcd3:", f"etcd3:\n  password: {{{SECRET}}}"),
+    EXAMPLE | {"db2/etcd.env": f"ETCD_DATA_DIR=/data;ETCD_ROOT_PASSWORD={SECRET}"},
+]
+
+
 @running.posix_only
 @pytest.mark.parametrize(
     "files",
     [
         changed("hosts: ", f"hosts: http://root:{SECRET},x@"),
-        changed("hosts: ", f"hosts: http://root:a@{SECRET},x@"),
-        changed("hosts: ", f"hosts: [http://root:{SECRET},x@db1:2379] #"),
-        changed("13:2379", f"13:2379\n    password:{SECRET}"),
         changed("etcd3:", f"etcd3:\n  password {SECRET}: x\n  pasword: {SECRET}"),
-        changed("replicator\n", f"replicator\n        password={SECRET}\n"),
-        changed("restapi:", f"restapi:\n  auth: a:{SECRET}"),
-        changed("replicator\n", f"replicator\n        Pasword {SECRET}\n"),
-        changed(RULE, f"host all all all ldap ldapbindpasswd = {SECRET}"),
-        changed(RULE, f'host all all all ldap ldapbindpasswd="a clientcert={SECRET}"'),
-        changed(RULE, f"host all all ldapbindpasswd={SECRET} ldap"),
-        changed("/shop", f"/shop\n    pasword {SECRET}"),
-        EXAMPLE | {"db2/etcd.env": f"ETCD_ADVERTISE_CLIENT_URLS=root:{SECRET}@db2:2379"},
-        changed("etcd3:", f"etcd3:\n  password: {{{SECRET}}}"),
-        added(EXAMPLE, f"data-dir: /data password {SECRET}", "db2/etcd.yml"),
-        EXAMPLE | {"db2/etcd.env": f"ETCD_DATA_DIR=/data;ETCD_ROOT_PASSWORD={SECRET}"},
         changed(RULE, f"host all all all ldap ldapbindpasswd={SECRET}"),
-        *(
-            EXAMPLE | {"db2/etcd.service": f"ExecStart=/bin/etcd --name db2 {flag}{SECRET}"}
-            for flag in ("--discovery-password -", "--pasword --", "--password:", "--password")
+        EXAMPLE | {"db2/etcd.env": f"ETCD_ADVERTISE_CLIENT_URLS=root:{SECRET}@db2:2379"},
+        added(EXAMPLE, f"data-dir: /data password {SECRET}", "db2/etcd.yml"),
+        *one_in(
+            4,
+            [
+                EXAMPLE | {"db2/etcd.service": f"ExecStart=/bin/etcd --name db2 {flag}{SECRET}"}
+                for flag in ("--discovery-password -", "--pasword --", "--password:", "--password")
+            ],
         ),
+        *more(LEAKS),
     ],
 )
 def test_no_password_reaches_a_message_or_an_export(load, export, files):

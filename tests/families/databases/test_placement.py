@@ -25,6 +25,7 @@ from quorate.families.patroni.family import Patroni
 from quorate.families.sentinel.config import Monitor, SentinelCluster, Server
 from quorate.families.sentinel.family import Sentinel
 from quorate.report.faults import single_faults
+from tests.families.databases.inputs import FIRST_FIX
 from tests.sweeping import more
 
 pytestmark = pytest.mark.usefixtures("asked_once")
@@ -288,8 +289,8 @@ def test_scenarios_are_stored_with_their_rules():
 
 
 def advised(loaded):
-    advice = find_advice(loaded, Limits(processes=1))
-    return advice.repairs[0] if advice.failing else advice.forgotten
+    advice = find_advice(loaded, FIRST_FIX)
+    return advice.repairs[0] if advice.failing else find_advice(loaded, Limits()).forgotten
 
 
 def pasted(repair):
@@ -327,7 +328,7 @@ def test_advice_moves_an_instance_or_adds_volumes():
 @pytest.mark.parametrize("settings", ["", "[survives]\nsite = 1\n"])
 def test_the_advised_rule_passes_once_pasted_into_the_manifest(folder, settings):
     files = {"db.yaml": etcd_manifest(), "db.with.toml": settings or None}
-    rule = pasted(quorate.advise(folder(files)).repairs[0])
+    rule = pasted(quorate.advise(folder(files), limits=FIRST_FIX).repairs[0])
     service, workload = yaml.safe_load_all(files["db.yaml"])
     workload["spec"]["template"]["spec"] |= rule["spec"]["template"]["spec"]
     fixed = folder(files | {"db.yaml": yaml.safe_dump_all([service, workload])})

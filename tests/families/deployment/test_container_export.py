@@ -14,6 +14,7 @@ from benchmarks.databases import member_list
 from benchmarks.kubernetes import READY
 from tests.cli import running
 from tests.families.databases.inputs import conditions, listing, unknown
+from tests.sweeping import more
 
 pytestmark = [
     pytest.mark.slow,
@@ -178,8 +179,13 @@ def crash_verdict(path):
     return quorate.check(path, claims=["survives-crash(1)"]).results[0].verdict
 
 
-@pytest.mark.parametrize("via", ["compose", "kubectl"])
-@pytest.mark.parametrize("member", [etcd, patroni, sentinel])
+@pytest.mark.parametrize(
+    ("member", "via"),
+    [
+        *((etcd, "compose"), (etcd, "kubectl"), (patroni, "compose"), (sentinel, "kubectl")),
+        *more([(patroni, "kubectl"), (sentinel, "compose")]),
+    ],
+)
 def test_the_export_gets_a_verdict_and_has_no_secret(export, member, via):
     done, path = export(member, via)
     assert done.returncode == 0, done.stderr

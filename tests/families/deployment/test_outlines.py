@@ -7,7 +7,7 @@ import yaml
 
 import quorate
 from tests.cli import running
-from tests.families.databases.inputs import unknown
+from tests.families.databases.inputs import FIRST_FIX, unknown
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 
@@ -34,7 +34,7 @@ def pods(programs, replicas=3, **rules):
 
 
 def decided(path):
-    verdicts = {r.title: r.verdict for r in quorate.check(path).results}
+    verdicts = {r.title: r.verdict for r in quorate.check(path, fixes=False).results}
     return {title: verdict for title, verdict in verdicts.items() if verdict != "unknown"}
 
 
@@ -63,7 +63,7 @@ def test_two_separated_members_are_too_few_only_if_they_vote(load):
 @pytest.mark.slow
 @pytest.mark.parametrize("programs", FAMILIES)
 def test_advice_separates_the_pods_but_proves_nothing(folder, programs):
-    repair = quorate.advise(folder(pods(programs))).repairs[0]
+    repair = quorate.advise(folder(pods(programs)), limits=FIRST_FIX).repairs[0]
     assert repair.verdicts["survives-crash(1)"] == ("REFUTED in 1 step", "UNKNOWN")
 
 

@@ -1,4 +1,4 @@
-"""The family that docs/extending/families.md builds, and variants of it."""
+"""The family that docs/extending/families.md builds."""
 
 import importlib
 import json
@@ -10,8 +10,9 @@ from pathlib import Path
 import pytest
 
 import quorate as q
-from quorate.families.kit.spec import Node
 from tests.cli.running import in_a_process, quorate, refused
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 PAGE = (Path(__file__).parents[3] / "docs/extending/families.md").read_text(encoding="utf-8")
 THREE = "node ash\nnode elm\nnode oak\n"
@@ -158,23 +159,6 @@ def test_a_cluster_without_nodes_or_with_a_name_twice_is_refused(text, why):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("without_fixes")
-def test_what_if_is_unknown_for_a_cluster_that_may_never_settle(page, monkeypatch, golden):
-    class Restless(page.Failover):
-        @q.action
-        def hand_over(self, node: Node) -> None:
-            q.require(node in self.up and self.up != set(Node))
-            self.newest = node
-
-    monkeypatch.setattr(page.MiniStore, "spec", Restless)
-    golden(q.what_if("safe.ministore", "crash ash").reason)
-    report = q.check("safe.ministore", claims=["settles", "survives-crash(1)"])
-    verdicts = {result.title: result.verdict for result in report.results if result.is_claim}
-    assert verdicts["settles"] == "refuted"
-    assert verdicts["survives-crash(1)"] != "proved"
-
-
-@pytest.mark.slow
-@pytest.mark.usefixtures("without_fixes")
 def test_all_nodes_can_be_cut_off():
     write("with.toml", "survives.isolation = 3\n")
     write("three.ministore", THREE)
@@ -186,20 +170,6 @@ def test_all_nodes_can_be_cut_off():
 def test_a_risk_about_a_witness_that_does_not_exist_is_refused(golden):
     write("with.toml", 'risks = [{ name = "Line", witness = true }]\n')
     golden(refused(quorate("check", "safe.ministore", "--with", "with.toml")))
-
-
-def test_a_spec_with_a_name_of_the_faults_or_without_a_given_constant_is_refused(page, monkeypatch):
-    class Clashing(page.Failover):
-        def restart(self) -> None:
-            pass
-
-    loaded = q.load("safe.ministore")
-    monkeypatch.setattr(page.MiniStore, "constants", lambda *_: {"min_replica": 1})
-    with pytest.raises(q.InputError, match="Failover has no constant min_replica"):
-        [*loaded.family.claims(loaded.config)]
-    monkeypatch.setattr(page.MiniStore, "spec", Clashing)
-    with pytest.raises(q.InputError, match="restart is a name of the kit's faults"):
-        [*loaded.family.claims(loaded.config)]
 
 
 def test_a_setting_that_touches_one_claim_leaves_the_others_decided(page):

@@ -498,7 +498,7 @@ def test_check_stores_a_run_and_a_proof_that_are_confirmed_without_the_password(
     claims = ["--claim", BACK, "--claim", TWICE, "--jobs", 1]
     run = running.quorate("check", path, *claims, "-o", tmp_path / "out")
     assert run.returncode == 1
-    report = json.dumps(quorate.check(path, claims=BACK).to_json())
+    report = json.dumps(quorate.check(path, claims=BACK, fixes=False).to_json())
     line = re.search(r"quorate1:[^\s\"]+", report)[0]
     golden(" ".join(running.quorate("show", line).stdout.split()))
     assert running.quorate("recheck", tmp_path / "out").returncode == 0

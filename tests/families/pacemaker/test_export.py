@@ -8,6 +8,7 @@ import pytest
 
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.readers.files import read_files
+from tests.sweeping import more
 
 SHOP = (Path(__file__).parent / "testdata" / "shop.xml").read_text(encoding="utf-8")
 CONF = """\
@@ -104,7 +105,7 @@ ADDED = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("awk", ["gawk", "mawk", "awk"])
+@pytest.mark.parametrize("awk", ["gawk", "mawk", *more(["awk"])])
 @pytest.mark.parametrize("added", ADDED.values(), ids=ADDED)
 def test_the_export_is_the_same_cluster_and_has_no_secret(tmp_path, added, awk):
     if not (program := shutil.which(awk)):

@@ -377,6 +377,7 @@ def test_an_option_of_sbd_without_its_number_is_refused():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("without_fixes")
 def test_a_doubt_takes_back_a_proof_and_its_certificate_but_hides_no_failure(tmp_path):
     lines = (pdu("novel=1"), APP, "location l app -inf: a")
     (path := tmp_path / "lab.crm").write_text(text("ab", *lines), encoding="utf-8")

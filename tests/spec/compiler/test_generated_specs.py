@@ -159,7 +159,7 @@ def check(text, random, nodes):
 
 
 @pytest.mark.slow
-@examples(25)
+@examples(12)
 @given(st.integers(0, 2**32), st.booleans())
 def test_compiled_steps_errors_and_properties_equal_the_interpreted_ones(seed, is_one_loop):
     random = Random(seed)

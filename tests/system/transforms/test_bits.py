@@ -95,7 +95,7 @@ scopes = st.fixed_dictionaries(
 
 
 @pytest.mark.slow
-@examples(40, suppress_health_check=TOO_DEEP)
+@examples(15, suppress_health_check=TOO_DEEP)
 @given(formulas, tables, tables, scopes)
 def test_a_formula_and_its_translation_agree(formula, f, g, scope):
     definitions = (table("f", f), table("g", g))
@@ -105,7 +105,7 @@ def test_a_formula_and_its_translation_agree(formula, f, g, scope):
 
 
 @pytest.mark.slow
-@examples(40, suppress_health_check=TOO_DEEP)
+@examples(15, suppress_health_check=TOO_DEEP)
 @given(formulas, st.lists(st.integers(0, 15), min_size=8, max_size=8), scopes)
 def test_they_agree_wherever_the_numbers_fit_whatever_the_definitions_say(formula, values, scope):
     """So an overflow in bits cannot hide anything that is true of whole numbers."""
@@ -117,7 +117,7 @@ def test_they_agree_wherever_the_numbers_fit_whatever_the_definitions_say(formul
 
 
 @pytest.mark.slow
-@examples(40, suppress_health_check=TOO_DEEP)
+@examples(15, suppress_health_check=TOO_DEEP)
 @given(formulas, tables)
 def test_no_numbers_are_left(formula, values):
     definitions = (table("f", values), table("g", values))

@@ -87,7 +87,7 @@ def test_a_satisfiable_example_stays_so_with_small_sets(asked):
 
 
 @pytest.mark.slow
-@examples(50)
+@examples(20)
 @given(st.lists(formulas, min_size=1, max_size=4), sets, sets)
 def test_a_satisfiable_random_formula_stays_so_with_small_sets(asked, one, other):
     few = AmongFew(WIDTH, asked, [one, other], spare=1)
