@@ -52,7 +52,9 @@ def test_an_unrecognised_file_is_neither_misread_nor_skipped(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", ["check three-nodes.toml", "audit . -o out", "init"])
+@pytest.mark.parametrize(
+    "command", ["check three-nodes.toml --property no-split-brain", "audit . -o out", "init"]
+)
 def test_a_command_succeeds_and_warns_on_stderr(tmp_path, command):
     shutil.copy(WINDOWS, tmp_path)
     run = in_a_process(*command.split(), cwd=tmp_path)
