@@ -19,7 +19,7 @@ from tests.corpus.cases import (
     of_states,
 )
 from tests.corpus.toys import TOYS, Case
-from tests.sweeping import one_in
+from tests.sweeping import more, one_in
 
 named = {"ids": str}
 
@@ -64,9 +64,18 @@ def test_induction_proves_what_holds_where_the_lemmas_suffice(case: Case) -> Non
         ProofChecker(case.system.definitions).check(obligations, hour)
 
 
+def rule_of(case: ClusterCase) -> object:
+    """Cases with the same result here differ only in their sizes or numbers of faults."""
+    return case.mutant or (case.make_property, case.cluster.rule.mode, case.shortest is None)
+
+
+FOR_EACH_RULE = [*{rule_of(case): case for case in reversed(ARGUED)}.values()]
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("case", one_in(12, ARGUED), **named)
-@pytest.mark.sampled
+@pytest.mark.parametrize(
+    "case", [*FOR_EACH_RULE, *more(case for case in ARGUED if case not in FOR_EACH_RULE)], **named
+)
 def test_the_engines_agree_with_the_argument(case: ClusterCase) -> None:
     model = case.model
     system, claim = of_states(model.system, case.make_property(model))

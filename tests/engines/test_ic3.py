@@ -41,7 +41,6 @@ WITH_ABC = pytest.mark.skipif(abc.program() is None, reason="ABC is not on the P
     ("search", "systems"),
     [(ic3.search, 40), pytest.param(abc.search, 10, marks=WITH_ABC)],
 )
-@pytest.mark.sampled
 def test_ic3_agrees_with_a_search_of_all_states(search, systems):
     assert_agrees_with_a_search_of_all_states(search, systems)
 

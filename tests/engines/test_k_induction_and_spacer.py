@@ -69,7 +69,6 @@ def test_k_induction_proves_only_what_is_true():
 
 
 @pytest.mark.slow
-@pytest.mark.sampled
 def test_spacer_agrees_with_a_search_of_all_states():
     assert_agrees_with_a_search_of_all_states(integers.spacer, 4)
 

@@ -24,7 +24,6 @@ from quorate.families.windows.membership.model import Membership
 from quorate.system import LeadsTo, Lemma, Proved, System
 from tests.corpus.cases import DISK, ONLY, OUTDATED, SHARE, SPLIT, cluster, lasting, run
 from tests.corpus.toys import both_three, counter, equal, mutated, not_at
-from tests.sweeping import one_in
 
 
 def hour() -> float:
@@ -103,7 +102,7 @@ def without(system: System, *names: str) -> System:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("names", "of", "assumed", "make_property"),
-    one_in(3, [((name,), *rest) for name, *rest in NEEDED] + NEEDED_TOGETHER),
+    [((name,), *rest) for name, *rest in NEEDED] + NEEDED_TOGETHER,
     ids=lambda value: " and ".join(value) if isinstance(value, tuple) else "",
 )
 def test_a_claim_is_proved_with_a_lemma_and_not_without(names, of, assumed, make_property):

@@ -219,7 +219,6 @@ def test_a_dict_that_loses_a_key_is_kept_whole():
         ("while self.x == 0:\n    pass", "is still running here"),
     ],
 )
-@pytest.mark.sampled
 def test_what_a_state_cannot_represent_is_never_proved(body, reason, monkeypatch):
     monkeypatch.setattr(outside, "LONGEST_CALL", 0.5)
     answer = verdict(instance(action(body)), "no-errors")

@@ -77,7 +77,7 @@ def test_the_certificate_is_rejected_against_another_system(folder):
 
 @pytest.mark.slow
 def test_a_false_claim_is_unknown_and_names_the_obligation(folder):
-    [result] = verify(folder / "other.py", limits=LIMITS).results
+    [result] = verify(folder / "other.py", limits=Limits(4, 1)).results
     assert result.verdict == "unknown"
     assert "no inductive invariant was found for any size" in result.reason
 

@@ -44,7 +44,6 @@ from tests.corpus.cases import DISK, SAFETY, SHARE, cluster, run
 from tests.corpus.toys import action as step
 from tests.corpus.toys import both_three, counter, equal, mutated, not_at, number
 from tests.evidence.forging import certify, obligations, wrong
-from tests.sweeping import one_in
 
 
 def hour() -> float:
@@ -193,7 +192,7 @@ def test_a_claim_with_theorems_asks_for_them():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("rule", one_in(2, QUORUM_RULES), ids=lambda rule: rule.mode)
+@pytest.mark.parametrize("rule", QUORUM_RULES, ids=lambda rule: rule.mode)
 def test_the_proofs_of_the_real_rules_pass(rule):
     model = Membership(cluster(3, rule), run())
     known = induction.inductive(model.system, model.system.offered, hour)
@@ -205,7 +204,7 @@ def test_the_proofs_of_the_real_rules_pass(rule):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "name", one_in(3, [lemma.name for lemma in Membership(cluster(2, DISK), run()).system.lemmas])
+    "name", [lemma.name for lemma in Membership(cluster(2, DISK), run()).system.lemmas]
 )
 def test_a_proof_without_one_of_its_lemmas_fails_unless_the_rest_is_a_proof_too(name):
     """The proof checker and the prover must agree about the rest."""

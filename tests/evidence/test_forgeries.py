@@ -150,7 +150,6 @@ EDITS: dict[str, Callable[[str], str]] = {
 @pytest.mark.slow
 @pytest.mark.parametrize("keeps_digests", [False, True], ids=["plain", "re-digested"])
 @pytest.mark.parametrize("edit", EDITS.values(), ids=EDITS)
-@pytest.mark.sampled
 def test_an_obligation_that_was_edited_is_rejected(
     forged: Path, edit: Callable[[str], str], keeps_digests: bool
 ) -> None:
@@ -285,7 +284,6 @@ def other(value: object) -> object:
 
 
 @pytest.mark.slow
-@pytest.mark.sampled
 def test_a_manifest_is_rejected_whatever_is_changed_in_it(forged: Path) -> None:
     (manifest,) = forged.rglob("claim.json")
     honest = json.loads(manifest.read_bytes())

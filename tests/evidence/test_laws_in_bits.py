@@ -88,7 +88,6 @@ def without_instances(size, version):
 
 
 @pytest.mark.parametrize("version", [WindowsVersion.WINDOWS_2008, WindowsVersion.WINDOWS_2022])
-@pytest.mark.sampled
 def test_no_split_brain_of_16_nodes_needs_none_of_the_instances_of_the_model(version):
     system, claim = without_instances(16, version)
     checker = Checker(system, lambda: 120)

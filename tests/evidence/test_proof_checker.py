@@ -21,7 +21,6 @@ from quorate.families.windows.groups.bits import in_marks
 from quorate.families.windows.membership import Membership
 from quorate.system import Bits, Definition, Integer, Single, Variable
 from tests.corpus.cases import ONLY, SHARE, SPLIT, cluster, run
-from tests.sweeping import one_in
 
 SET = Variable("set", Bits(("a", "b", "c")))
 SIZE = Definition(
@@ -317,7 +316,7 @@ def test_the_cache_tells_expected_sat_from_unsat():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("rule", one_in(2, QUORUM_RULES), ids=lambda rule: rule.mode)
+@pytest.mark.parametrize("rule", QUORUM_RULES, ids=lambda rule: rule.mode)
 def test_what_is_seen_in_bits_is_seen_in_whole_numbers_too(rule):
     """So whoever checks the files again gets the same result. All steps are decided in bits, which
     is what bits are for."""

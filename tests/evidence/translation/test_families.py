@@ -34,7 +34,6 @@ def parts_of(model):
 @pytest.mark.slow
 @pytest.mark.drawn
 @pytest.mark.parametrize("example", [*IN_CI, *more(sorted(CLUSTERS.keys() - IN_CI))])
-@pytest.mark.sampled
 def test_the_specs_of_a_family_agree_with_cpython(example):
     loaded = q.load(CLUSTERS[example])
     claims = (*loaded.family.claims(loaded.config), *loaded.family.claims_on_request(loaded.config))
