@@ -17,7 +17,6 @@ from quorate.checker.progress import Progress
 from quorate.checker.selection import Selection
 from quorate.checker.takeovers import Recovery
 from quorate.families.corosync.family import Corosync
-from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -59,7 +58,7 @@ def example(family):
     return quorate.load(FAMILIES / family / "examples" / EXAMPLES[family])
 
 
-@pytest.mark.parametrize("family", one_in(3, sorted(families())))
+@pytest.mark.parametrize("family", sorted(families()))
 def test_an_outage_withdraws_the_proofs_about_its_fault(family):
     loaded = example(family)
     assert withdrawn_by(loaded, "isolate", outages=("",)) == {"survives-isolation(1)"}

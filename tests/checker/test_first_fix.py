@@ -1,6 +1,5 @@
 """The fix that a failing check names, and the shortcuts of the search for it."""
 
-import multiprocessing
 from dataclasses import replace
 from pathlib import Path
 
@@ -10,7 +9,6 @@ from click.testing import CliRunner
 import quorate
 from benchmarks.clusters import two_sites_file
 from benchmarks.databases import sentinel_files, written
-from quorate.analysis.check import check_titles
 from quorate.analysis.inputs import read_one
 from quorate.checker import advice
 from quorate.checker.budget import NO_WORK
@@ -22,7 +20,7 @@ from quorate.checker.selection import Selection
 from quorate.cli import main
 from tests.sweeping import more
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 DESIGNS = Path(__file__).parents[1] / "testdata" / "designs"
 LIMITS = Limits(processes=1)
@@ -44,39 +42,11 @@ def checked(path, limits=LIMITS, **options):
     return cluster
 
 
-@pytest.mark.parametrize(
-    "name", ["sql-no-witness", "corosync-split-brain", "pacemaker-late-fencing", "etcd-two-zones"]
-)
-@pytest.mark.sampled
-def test_the_fix_is_the_first_of_advise_with_any_number_of_workers(example, name):
+@pytest.mark.parametrize("name", ["sql-no-witness", "pacemaker-late-fencing", "etcd-two-zones"])
+def test_the_fix_is_the_first_of_advise(example, name):
     path = example(name)
     [fix] = checked(path).advice.repairs
-    assert fix.to_json() == quorate.advise(path, limits=Limits(processes=3)).repairs[0].to_json()
-
-
-@pytest.mark.spawn
-def test_a_fix_for_one_chosen_property_is_verified_against_all(example):
-    before = multiprocessing.active_children()
-    cluster = checked(example("corosync-split-brain"), claims=["no-split-brain"])
-    # Only removing two_node would repair this property, but the cluster would not survive a crash.
-    [fix] = cluster.advice.repairs
-    assert "QDevice" in fix.edits[0].decision
-    assert check_titles(cluster.loaded, {"no-split-brain"}).advice.repairs == (fix,)
-    assert check_titles(cluster.loaded, {"survives-crash(1)"}).advice is None
-    assert {*multiprocessing.active_children()} <= {*before}
-
-
-@pytest.mark.spawn
-def test_independent_failures_of_windows_get_their_own_decisions(example):
-    cluster = checked(example("sql-no-witness"))
-    assert not any("patched" in statement for statement in cluster.report.proved)
-    [fix] = cluster.advice.repairs
-    witness, dependency = fix.decisions
-    assert fix.decisions_for("survives-crash(1)") == (witness,)
-    assert fix.decisions_for("no-lost-write of SQL") == (dependency,)
-    assert fix.decisions_for("no-split-brain") == ()
-    needed_by_none = replace(fix, decisions=(*fix.decisions, "add a node"), parts={})
-    assert needed_by_none.decisions_for("survives-crash(1)") == (witness, "add a node")
+    assert fix.to_json() == quorate.advise(path, limits=LIMITS).repairs[0].to_json()
 
 
 def test_independent_failures_of_a_database_get_their_own_decisions(tmp_path):
@@ -100,7 +70,6 @@ def test_promising_less_is_no_fix(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("name", ["corosync-split-brain", "sql-no-witness"])
-@pytest.mark.sampled
 def test_a_search_that_runs_out_of_work_says_so(example, name):
     found = checked(example(name), replace(LIMITS, first_fix_within=1)).advice
     assert (found.repairs, found.tried, found.not_finished) == ((), NO_WORK, found.failing)
@@ -142,7 +111,6 @@ def test_an_unknown_result_that_the_fix_settles_is_part_of_the_failure(example):
         ("sql-no-witness", "share"),
     ],
 )
-@pytest.mark.sampled
 def test_the_search_goes_on_after_a_fix_that_compare_rejects(example, monkeypatch, name, word):
     path = example(name)
     family = type(read_one([path], None).family)

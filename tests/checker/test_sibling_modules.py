@@ -54,7 +54,6 @@ def exit_code(*files):
 
 @pytest.mark.parametrize("layout", LAYOUTS)
 @pytest.mark.parametrize("second", ["other", "first/inner"])
-@pytest.mark.sampled
 def test_two_folders_keep_their_own_modules(layout, second, tmp_path):
     safe, unsafe = write(tmp_path / second, layout, 3), write(tmp_path / "first", layout, 5)
     assert [exit_code(safe), exit_code(unsafe), exit_code(safe)] == [0, 1, 0]

@@ -105,7 +105,6 @@ def with_false_evidence(content):
 
 
 @BOTH
-@pytest.mark.sampled
 def test_damaged_hints_are_replaced(decide, tmp_path, source, verdict):
     depths = [result.depth for result in decide(source)]
     for damage in (lambda old: old[:40], lambda _: gzip.compress(b"[1]"), with_false_evidence):

@@ -25,7 +25,7 @@ from quorate.system.first_order.terms import Invariant
 from tests.cli.running import quorate
 from tests.spec_examples import FOLDER
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 ELECTION = """\
 import quorate as q
@@ -81,7 +81,6 @@ def test_the_lemmas_that_check_prints_prove_the_claim_without_inference(tmp_path
 
 
 @pytest.mark.parametrize("options", [["--lemmas"], ["--lemmas", "-q"], []])
-@pytest.mark.sampled
 def test_a_check_of_all_properties_prints_lemmas_only_if_asked(tmp_path, options):
     path = tmp_path / "election.py"
     path.write_text(ELECTION, encoding="utf-8")
@@ -108,7 +107,6 @@ def test_json_has_the_inferred_lemmas_of_five_nodes_and_of_any_number(tmp_path):
 @pytest.mark.parametrize(
     "name", ["alternating_bit", "chain", "fencing_tokens", "lock_server", "ring_election"]
 )
-@pytest.mark.sampled
 def test_the_printed_lemmas_of_an_example_compile_to_a_proof_for_any_size(name):
     spec = compile_spec(SpecInstance(load_specs(FOLDER / f"{name}.py")[0]))
     [claim] = (p for p in spec.properties.values() if isinstance(p, Invariant))
@@ -127,7 +125,6 @@ def test_the_written_lemmas_of_paxos_prove_agreement_for_any_size():
 
 
 @pytest.mark.parametrize("name", ["alternating_bit", "fencing_tokens", "raft_election"])
-@pytest.mark.sampled
 def test_every_atom_of_an_example_means_the_same_when_it_is_printed(name):
     spec = compile_spec(SpecInstance(load_specs(FOLDER / f"{name}.py")[0]))
     solver = Solver(spec.system.sorts, {sort.name: 2 for sort in spec.system.sorts})

@@ -36,7 +36,7 @@ from quorate.system import (
     Trace,
     Unknown,
 )
-from tests.corpus.cases import OUTDATED, SPLIT, cluster, membership, run
+from tests.corpus.cases import DISK, OUTDATED, SPLIT, cluster, membership, run
 
 LIAR = "liar"
 
@@ -358,7 +358,7 @@ def test_a_claim_about_steps_that_are_not_there_is_not_proved(formulas, reason):
 def test_a_ranking_that_does_not_shrink_proves_nothing():
     """A group with one resource, which comes back in several steps."""
     group = Group("G", (Resource("R"),))
-    of = replace(cluster(3), groups=(group,))
+    of = replace(cluster(2, DISK), groups=(group,))
     checker = asked(Groups(of, groups.Assumptions(("G",))))
     honest = completes(checker.model, "G")
     assert isinstance(decide(checker, honest, 3), Proved)

@@ -88,7 +88,6 @@ def answers(results):
         (False, "sometimes", "q.enabled(self.forget, node)", "REACHED"),
     ],
 )
-@pytest.mark.sampled
 def test_liveness_options_keep_the_safety_proof(check, each, kind, live, verdict):
     found = answers(check(FLAGS.format(each=each, kind=kind, live=live)))
     assert found["safe"] == "PROVED for any number of Node"
