@@ -34,6 +34,8 @@ survives.any_two = false
 """
 MOVED = CLUSTER.replace('"share", site = "East"', '"share", site = "West"')
 SAFE = CLUSTER.replace('"share", site = "East"', '"share"')
+PAIR = re.sub(r'.*"[BD]".*\n', "", CLUSTER).replace("2022", "2008 R2")
+"""Complete checks and certificates of four nodes with dynamic quorum take much longer."""
 
 
 def entry(fault, name=SITE, key="property"):
@@ -70,9 +72,7 @@ def texts(report, mark):
 @pytest.mark.slow
 def test_the_other_faults_are_proved_and_certified_but_the_whole_property_is_not(check, file):
     folder = file.parent / "out"
-    # Confirming the proofs about four nodes with dynamic quorum would take minutes.
-    pair = re.sub(r'.*"[BD]".*\n', "", CLUSTER).replace("2022", "2008 R2")
-    report = check(pair + entry("lose-site east"), output=folder)
+    report = check(PAIR + entry("lose-site east"), output=folder)
     assert report.exit_code == 0
     assert 'The cluster survives the loss of a site, except for "lose-site East".' in report.proved
     rest, accepted = (result.to_json() for result in report.results if result.claim.name == SITE)
@@ -85,7 +85,7 @@ def test_the_other_faults_are_proved_and_certified_but_the_whole_property_is_not
     rechecked = quorate.recheck(folder / "certificates", against=file, complete=True)
     assert rechecked.exit_code == 0
     assert 'only if the fault is not "lose-site East"' in "".join(rechecked.lines())
-    file.write_text(pair, encoding="utf-8")
+    file.write_text(PAIR, encoding="utf-8")
     assert quorate.recheck(folder / "certificates", against=file).exit_code == 1
 
 
@@ -135,7 +135,6 @@ def test_every_fault_can_be_accepted_each_with_its_own_reason(tmp_path):
         ("can-run-without-site", "lose-site East"),
     ],
 )
-@pytest.mark.sampled
 def test_roles_that_differ_only_in_their_node_do_not_share_a_proof(check, name, fault):
     roles = role("One", "A") + role("Two", "C") + role("Three", "A")
     report = check(SAFE + roles + entry(fault, name), name)
@@ -154,7 +153,7 @@ def test_a_restricted_proof_does_not_meet_the_condition_of_another_proof(check):
 @pytest.mark.slow
 def test_an_audit_does_not_carry_a_proof_to_a_cluster_that_accepts_less(tmp_path):
     for name, fault in (("a", "lose-site East"), ("b", "lose-site West")):
-        (tmp_path / f"{name}.toml").write_text(CLUSTER + entry(fault), encoding="utf-8")
+        (tmp_path / f"{name}.toml").write_text(PAIR + entry(fault), encoding="utf-8")
     assert quorate.audit(tmp_path, output=tmp_path / "out").exit_code == 1
     (tmp_path / "b.toml").unlink()
     assert quorate.audit(tmp_path, output=tmp_path / "out").exit_code == 0
@@ -163,7 +162,7 @@ def test_an_audit_does_not_carry_a_proof_to_a_cluster_that_accepts_less(tmp_path
 @pytest.mark.slow
 def test_an_audit_lists_the_covered_faults_in_the_names_of_each_cluster(tmp_path):
     sites = ("East", "North")
-    written(tmp_path, {f"{s}.toml": CLUSTER.replace("East", s) + entry(None) for s in sites})
+    written(tmp_path, {f"{s}.toml": PAIR.replace("East", s) + entry(None) for s in sites})
     audit = quorate.audit(tmp_path, output=tmp_path / "out")
     for site in sites:
         assert f'covers "lose-site {site}".' in " ".join(" ".join(lines(audit)).split())
@@ -193,7 +192,6 @@ TWO_VOTERS = {
 @pytest.mark.parametrize(
     ("name", "step"), [("survives-crash(1)", "crash"), ("survives-reboot", "reboot")]
 )
-@pytest.mark.sampled
 def test_accepting_one_of_two_voters_does_not_hide_the_other(tmp_path, kind, name, step):
     files, nodes = TWO_VOTERS[kind]
     if not files:

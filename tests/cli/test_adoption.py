@@ -20,7 +20,6 @@ from tests.analysis.changes.test_gate import commit, git, make
 from tests.analysis.discovery.test_project_file import OPERATOR, ROOT, TWO_CRASHES
 from tests.analysis.discovery.test_repositories import add
 from tests.cli.running import posix_only, quorate, refused
-from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, posix_only, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
@@ -46,11 +45,16 @@ def adopt(files):
     return run.stdout
 
 
-def assert_gate_passes(*arguments):
+def gate(*arguments):
     """Run make, but its quorate commands in this process, which has most of their answers."""
     run = make(*arguments, "QUORATE=@echo")
     assert run.returncode == 0, run.stderr
-    check, compare = (quorate(*line.split()) for line in run.stdout.splitlines())
+    lines = (line.split() for line in run.stdout.splitlines())
+    return [quorate(*words) for words in lines if words[0] in {"check", "compare"}]
+
+
+def assert_gate_passes(*arguments):
+    check, compare = gate(*arguments)
     assert (check.returncode, compare.returncode) == (0, 0), (check, compare)
 
 
@@ -96,7 +100,6 @@ def test_each_compose_file_is_listed_by_itself():
 
 
 @pytest.mark.parametrize("example", ["etcd-three-zones", "proxmox-pair"])
-@pytest.mark.sampled
 def test_the_new_files_do_not_disturb_a_cluster_at_the_root(example, tmp_path):
     shutil.copytree(add(example, tmp_path / example), ".", dirs_exist_ok=True)
     [before] = read_inputs(["."]).loaded
@@ -123,9 +126,9 @@ def test_the_manual_renders_a_chart_in_both_revisions():
     listing = '[[clusters]]\nname = "cache"\nfiles = ["build/rendered/cache.yaml"]\nbaseline = true'
     Path("quorate.toml").write_text(f'exclude = ["charts"]\n{listing}\n')
     commit([])
-    assert "PASS: 1 same" in make("verify").stdout
+    assert "PASS: 1 same" in gate("verify")[1].stdout
     Path("charts/cache/values.yaml").write_text("replicas: 2\n")
-    assert "FAIL: 1 worse" in make("verify").stdout
+    assert "FAIL: 1 worse" in gate("verify")[1].stdout
 
 
 @pytest.mark.external
@@ -143,7 +146,7 @@ def test_the_action_is_valid_and_runs_the_gate():
     assert subprocess.run(["actionlint"], check=False).returncode == 0
     [makefile] = re.findall(r"GITHUB_ACTION_PATH/(\S+)\}", action)
     shutil.copy(ROOT / makefile, "../Makefile")
-    assert "PASS: 1 same" in make("-f", "../Makefile", "verify", "BASE=trunk").stdout
+    assert "PASS: 1 same" in gate("-f", "../Makefile", "verify", "BASE=trunk")[1].stdout
 
 
 def test_a_compose_file_at_the_root_is_listed_instead_of_the_root():
@@ -191,7 +194,7 @@ MAKEFILES = [
 ]
 
 
-@pytest.mark.parametrize("makefile", one_in(2, MAKEFILES))
+@pytest.mark.parametrize("makefile", MAKEFILES)
 def test_make_behaves_as_before(makefile):
     def behaviour():
         runs = (make(*goals) for goals in ([], ["check"], ["--always-make"]))
@@ -219,7 +222,7 @@ def test_the_targets_delete_only_their_own_files():
 
 @pytest.mark.parametrize(
     ("compose", "script"),
-    one_in(3, [("d/compose.yml", "a/b/grow.sh"), ("a.yml", "tools/grow.sh"), ("a.yml", "grow.sh")]),
+    [("d/compose.yml", "a/b/grow.sh"), ("a.yml", "tools/grow.sh"), ("a.yml", "grow.sh")],
 )
 def test_a_stray_script_does_not_make_the_root_a_cluster(compose, script):
     adopt({compose: etcd_compose(), script: "etcdctl member add $1\n", "app/a.yml": "workers: 2\n"})

@@ -19,7 +19,7 @@ from quorate.errors import Ended
 from quorate.report.formats.schema import results_schema
 from tests.cli.running import quorate, refused
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 SOUND = """\
 name = "{name}"

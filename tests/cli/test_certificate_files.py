@@ -13,7 +13,6 @@ from quorate.evidence.certificates.contents import audit
 from quorate.report.files import certificates
 from quorate.report.files.writing import write
 from tests.cli.running import CLUSTERS, quorate
-from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
@@ -145,9 +144,7 @@ def test_files_of_somebody_else_are_never_removed(copied, tmp_path):
     assert [mine.read_text(encoding="utf-8") for mine in others] == ["mine"] * len(others)
 
 
-@pytest.mark.parametrize(
-    "name", one_in(3, ["notes.txt", "mine.json", "mine.smt2", "membership/mine.smt2"])
-)
+@pytest.mark.parametrize("name", ["notes.txt", "mine.json", "mine.smt2", "membership/mine.smt2"])
 def test_a_file_of_somebody_else_is_objected_to(tmp_path, name):
     folder = checked(tmp_path, "no-split-brain")
     (folder / "sql-pair" / name).write_text("mine", encoding="utf-8")

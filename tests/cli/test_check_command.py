@@ -9,7 +9,7 @@ import pytest
 from tests.cli.running import CLUSTERS, quorate, refused
 from tests.pictured import lines_of
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 UNSAFE = """
 version = "2008"

@@ -1,5 +1,5 @@
-"""Does what docs/ci.md tells build servers to do: each command runs in a shell that stops at the
-first failure, in a fresh checkout. Only what needs the network is left out."""
+"""Does what docs/ci.md tells build servers to do: each step runs in a shell that stops at the first
+failure, in a fresh checkout. Only what needs the network is left out."""
 
 import os
 import re
@@ -11,11 +11,11 @@ from typing import Any
 
 import pytest
 
-from tests.cli.running import posix_only
+from tests.cli.running import posix_only, quorate
 
 yaml = pytest.importorskip("yaml", reason="pyyaml is not installed")
 
-pytestmark = posix_only
+pytestmark = [posix_only, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 REPOSITORY = Path(__file__).parents[2]
 
@@ -59,10 +59,17 @@ def done(command: str, folder: Path, **env: str) -> subprocess.CompletedProcess[
     )
 
 
+def gate(command: str, folder: Path, **env: str) -> list[subprocess.CompletedProcess[str]]:
+    """Run make, but its quorate commands in this process, where the tests share their answers."""
+    printed = done(command, folder, QUORATE="@echo", **env)
+    assert printed.returncode == 0, printed.stderr
+    return [quorate(*line.split(), cwd=folder, env=env) for line in printed.stdout.splitlines()]
+
+
 @pytest.fixture
 def changed(tmp_path):
     """The example repository, with the change that the page makes."""
-    commands = done("quorate init repository", tmp_path).stdout.split("\n", 1)[1]
+    commands = quorate("init", "repository", cwd=tmp_path).stdout.split("\n", 1)[1]
     commands = commands.removesuffix("make verify\n")
     identity = {f"GIT_{a}_{b}": "test" for a in ("AUTHOR", "COMMITTER") for b in ("NAME", "EMAIL")}
     assert done(commands, tmp_path, **identity).returncode == 0
@@ -76,7 +83,7 @@ def test_the_workflow_for_github_annotates_the_line_and_writes_a_summary(changed
     workflow = yaml.safe_load((changed / ".github/workflows/verify.yml").read_text())
     steps = workflow["jobs"]["quorate"]["steps"]
     _, verify, summarise = (step["run"] for step in steps if "run" in step)
-    run = done(verify, changed, GITHUB_ACTIONS="true", BASE="main")
+    _, run = gate(verify, changed, GITHUB_ACTIONS="true", BASE="main")
     assert run.returncode != 0
     assert "::error file=clusters/postgres/show-config.yml,line=7" in run.stderr
     done(summarise, changed, GITHUB_STEP_SUMMARY="summary.md")
@@ -87,7 +94,7 @@ def test_the_workflow_for_github_annotates_the_line_and_writes_a_summary(changed
 def test_the_job_for_gitlab_prints_what_the_page_shows(changed):
     install, verify = recommended("GitLab")["quorate"]["script"]
     assert install == INSTALL
-    run = done(verify, changed, CI_MERGE_REQUEST_DIFF_BASE_SHA="HEAD")
+    _, run = gate(verify, changed, CI_MERGE_REQUEST_DIFF_BASE_SHA="HEAD")
     page = (REPOSITORY / "docs" / "ci.md").read_text(encoding="utf-8")
     [shown] = re.findall(r"```text\n(.*?)```", page, re.DOTALL)
     assert run.returncode != 0
@@ -104,7 +111,8 @@ def test_the_hook_looks_at_the_clusters_that_were_changed(checkout):
     changed = ["README.md", "clusters/pair.toml", "pyproject.toml", "setup.py"]
     files = [file for file in changed if re.search(hook["files"], file)]
     assert files == changed[:-1]
-    run = done(f"{hook['entry']} {shlex.join(files)}", checkout)
-    assert run.returncode == 1
+    program, *options = shlex.split(hook["entry"])
+    run = quorate(*options, *files, cwd=checkout)
+    assert (program, run.returncode) == ("quorate", 1)
     assert "survives-crash(1)" in run.stdout
     assert "no-split-brain" not in run.stdout

@@ -13,7 +13,7 @@ from quorate.cli import COMMANDS
 from quorate.cli.setup_commands import SHELLS
 from quorate.errors import InputError
 from quorate.report.files.writing import write
-from tests.cli.running import in_a_process
+from tests.cli.running import in_a_process, quorate
 
 DEFINED = {
     name: value
@@ -39,11 +39,9 @@ def test_every_command_is_listed():
     assert defined == set(COMMANDS)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("shell", SHELLS)
-@pytest.mark.sampled
 def test_completion_scripts_name_the_program(shell):
-    assert "_QUORATE_COMPLETE" in in_a_process("completion", shell).stdout
+    assert "_QUORATE_COMPLETE" in quorate("completion", shell).stdout
 
 
 @pytest.mark.slow
@@ -57,7 +55,7 @@ def test_completion_scripts_name_the_program(shell):
 )
 def test_powershell_is_offered_words(words, incomplete, offered):
     asked = {"_QUORATE_COMPLETE": "powershell_complete", "COMP_WORDS": words}
-    run = in_a_process(env={**asked, "COMP_INCOMPLETE": incomplete})
+    run = quorate(env={**asked, "COMP_INCOMPLETE": incomplete})
     assert run.returncode == 0, run.stderr
     assert any(line.startswith(f"plain\t{offered}\t") for line in run.stdout.splitlines())
 

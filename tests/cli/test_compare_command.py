@@ -62,7 +62,6 @@ def test_a_cluster_is_like_itself_in_another_format(tmp_path):
 
 
 @pytest.mark.parametrize(("kind", "worse"), [("disk", ["survives-isolation(1)"]), ("cloud", [])])
-@pytest.mark.sampled
 def test_a_witness_is_worse_if_an_isolated_node_is_known_to_keep_it(compared, kind, worse):
     share = SHARE.replace("2008", "2019")
     found = compared(share, share.replace("file-share", kind), "--json")
@@ -90,7 +89,6 @@ class Lock(q.Spec):
 
 
 @pytest.mark.parametrize(("name", "differing"), [("Lock", ["alone (Lock, 2 Node)"]), ("Mutex", [])])
-@pytest.mark.sampled
 def test_a_spec_that_goes_from_proved_to_refuted_is_worse(tmp_path, name, differing):
     good, bad = tmp_path / "good.py", tmp_path / "bad.py"
     good.write_text(LOCK, encoding="utf-8")

@@ -87,6 +87,7 @@ def test_two_files_end_in_one_verdict_that_names_the_failing_one(tmp_path, golde
 
 
 @pytest.mark.parametrize("name", ["two-nodes", *more(["small/one-home"])])
+@pytest.mark.usefixtures("without_fixes")
 def test_shipped_cluster_has_the_same_verdict_with_and_without_v(name):
     plain, verbose = (quorate("check", CLUSTERS / f"{name}.toml", *v) for v in ([], ["-v"]))
     assert plain.returncode == verbose.returncode
@@ -119,6 +120,7 @@ def test_undecided_claims_that_a_plain_check_leaves_out_fail_nothing(path):
         (THREE + ROLE + "survives.drain = false\n", "can-be-drained of my group", 1),
     ],
 )
+@pytest.mark.usefixtures("without_fixes")
 def test_claim_that_is_not_promised_is_decided_by_name(check, text, claim, code):
     run = check(text, "--claim", claim)
     assert run.returncode == code
@@ -167,6 +169,7 @@ def test_accepted_finding_passes_and_is_marked_in_a_page(tmp_path, command):
         assert text in pages
 
 
+@pytest.mark.usefixtures("without_fixes")
 def test_acceptance_for_another_role_accepts_nothing_and_is_reported(check):
     accept = '[[accept]]\nclaim = "can-be-drained"\ngroup = "other"\nreason = "why not"\n'
     run = check(THREE + ROLE + accept, "--claim", "can-be-drained")
@@ -238,6 +241,7 @@ def test_each_failure_appears_once_and_the_last_line_counts_them(check):
     assert text.splitlines()[-1].startswith("FAIL: 1 failure, ")
 
 
+@pytest.mark.usefixtures("without_fixes")
 def test_vote_that_a_setting_decides_is_not_called_a_choice(check):
     text = check(PAIR + 'lower_priority = "B"\n', "--claim", "survives-crash(1)").stdout
     assert "only one node a vote; here, this was A." in text

@@ -2,6 +2,7 @@
 
 import json
 import re
+from functools import partial
 from itertools import product
 from pathlib import Path
 
@@ -9,6 +10,7 @@ import pytest
 
 import quorate as api
 from quorate.analysis.changes.revision import Revision
+from quorate.analysis.designs import tabulated
 from quorate.checker.progress import Progress
 from quorate.report.text.table import fitted_columns
 from tests.analysis.discovery.test_repositories import EXAMPLES
@@ -29,6 +31,9 @@ FOUR = (
 )
 RACK = THREE + 'risks = [{ name = "<b>Rack</b>", nodes = ["A", "B"] }]\n'
 
+compare_designs = partial(api.compare_designs, plain=True)
+"""Leaves out the properties that no table shows."""
+
 
 @pytest.fixture
 def files(tmp_path):
@@ -46,6 +51,12 @@ def cells(data):
     return {row["title"]: [cell["text"] for cell in row["cells"]] for row in data["rows"]}
 
 
+def fault_table(*paths):
+    """A table without any verdict. The effects of faults are simulated, not solved."""
+    revisions = [Revision(api.load(path), api.Limits(), Progress(), []) for path in paths]
+    return tabulated(revisions, paths, None)
+
+
 def test_three_designs_exit_with_0_and_show_their_differences_first(files):
     run = quorate("compare", *files, "--json")
     rows = cells(json.loads(run.stdout))
@@ -59,7 +70,7 @@ def test_three_designs_exit_with_0_and_show_their_differences_first(files):
 
 
 def test_only_a_witness_outside_both_sites_survives_either():
-    table = api.compare_designs(*(DEMO / f"{name}.toml" for name in ("east", "office", "cloud")))
+    table = fault_table(*(DEMO / f"{name}.toml" for name in ("east", "office", "cloud")))
     assert cells(table.to_json())["Site East fails"] == ["DOWN", "up", "up"]
     assert max(map(len, "\n".join(table.lines()).splitlines())) <= 80
 
@@ -70,7 +81,7 @@ def test_the_manual_shows_the_first_design():
 
 
 def test_the_table_has_the_service_the_wait_and_the_data():
-    data = api.compare_designs(*SQL_DESIGNS).to_json()
+    data = compare_designs(*SQL_DESIGNS).to_json()
     rows = {row["title"]: row["cells"] for row in data["rows"]}
     assert [one["name"] for one in data["designs"]] == ["Stretched AG", "AG with DR", "FCI with DR"]
     assert [(cell["wait"]["text"], cell["data"]["text"]) for cell in rows["Site Main fails"]] == [
@@ -94,7 +105,7 @@ def in_sites(*sites):
 def test_a_design_in_one_place_loses_that_place_under_any_name(files):
     files[1].write_text(in_sites("Main", "Main", "DR"))
     files[2].write_text(in_sites("HQ", "HQ", "HQ"))
-    rows = cells(api.compare_designs(*files).to_json())
+    rows = cells(fault_table(*files).to_json())
     assert rows["Site Main / HQ fails"] == ["DOWN"] * 3
     assert rows["Site DR fails"] == ["n/a", "up", "n/a"]
     assert rows["Longest wait"] == ["operator"] * 3
@@ -106,7 +117,7 @@ def test_a_service_that_clients_cannot_reach_has_no_finite_wait(files):
     pair = FOUR.replace(', "C", "D"', "")
     files[0].write_text(pair.replace("file-share", "disk"))
     files[1].write_text(pair)
-    rows = cells(api.compare_designs(*files[:2]).to_json())
+    rows = cells(fault_table(*files[:2]).to_json())
     assert rows["A node is isolated"] == ["may be unreachable", "up"]
     assert [text == "operator" for text in rows["Longest wait"]] == [True, False]
 
@@ -114,7 +125,7 @@ def test_a_service_that_clients_cannot_reach_has_no_finite_wait(files):
 def test_nodes_without_a_site_may_fail_together(files):
     files[0].write_text(THREE.replace('"C"]', '{name = "C", site = "DR"}]') + 'sites = ["DR"]')
     files[1].write_text(in_sites("Main", "Main", "DR"))
-    rows = cells(api.compare_designs(*files[:2]).to_json())
+    rows = cells(fault_table(*files[:2]).to_json())
     assert rows["Longest wait"] == ["unknown", "operator"]
     assert rows["Downtime, min/year"][0].startswith("not comparable")
 
@@ -129,7 +140,7 @@ def test_the_totals_include_faults_that_no_requirement_names(files):
     role = 'objectives.data_loss = false\ngroups = [{name="G", resources=[{name="R", kind="%s"}]}]'
     files[0].write_text(THREE + role % "disk")
     files[1].write_text(THREE + role % "ip-address")
-    data = api.compare_designs(*files[:2]).to_json()
+    data = compare_designs(*files[:2]).to_json()
     rows = cells(data)
     assert rows["Worst data loss"] == ["no copy survives", "no loss"]
     assert rows["Smallest outage"] == ["1 fault", "2 faults"]
@@ -163,7 +174,7 @@ def test_an_offline_volume_is_down_and_an_unmodelled_role_is_unknown(files):
     files[0].write_text(recent + 'pool = "P"\nvirtual_disks = [{name="V", resiliency="simple"}]')
     role = '{ name = "G", resources = [{ name = "AG", kind = "SQL Server Availability Group" }] }'
     files[1].write_text(recent + f"groups = [{role}]")
-    rows = cells(api.compare_designs(*files[:2]).to_json())
+    rows = cells(fault_table(*files[:2]).to_json())
     assert rows["A node crashes"] == ["a volume DOWN", "unknown"]
     assert rows["Downtime, min/year"][1] == "unknown"
 
@@ -184,7 +195,7 @@ def test_repositories_state_the_condition_of_a_cloud_witness(tmp_path):
 
 def test_a_design_with_too_many_nodes_gets_no_estimate(files, monkeypatch):
     monkeypatch.setattr("quorate.analysis.changes.revision.MOST_ESTIMATED", 3)
-    downtimes = cells(api.compare_designs(*files[:2]).to_json())["Downtime, min/year"]
+    downtimes = cells(fault_table(*files[:2]).to_json())["Downtime, min/year"]
     assert [text == "unknown" for text in downtimes] == [False, True]
 
 
@@ -197,7 +208,7 @@ def test_every_family_has_a_column():
         "proxmox-one-replica",
         "corosync-split-brain.conf",
     )
-    rows = cells(api.compare_designs(*map(EXAMPLES.get, names)).to_json())
+    rows = cells(fault_table(*map(EXAMPLES.get, names)).to_json())
     assert next(rows[title] for title in rows if "North" in title) == ["may be DOWN", *["DOWN"] * 5]
     assert rows["A node is isolated"] == [
         "up",
@@ -233,7 +244,7 @@ def test_bad_arguments_are_refused_before_any_work(files, tmp_path):
 
 @pytest.mark.external
 def test_the_page_fits_a_phone_and_one_sheet(browser, files, tmp_path):
-    api.compare_designs(*files, output=tmp_path / "decision.html")
+    compare_designs(*files, output=tmp_path / "decision.html")
     page = browser.new_page(viewport={"width": 390, "height": 700})
     page.goto((tmp_path / "decision.html").as_uri())
     assert page.evaluate("document.documentElement.scrollWidth") <= 390
@@ -247,7 +258,7 @@ def test_the_page_fits_a_phone_and_one_sheet(browser, files, tmp_path):
 @pytest.mark.external
 @pytest.mark.parametrize("times", [*more([1]), 2])
 def test_the_maps_show_the_copies_on_one_sheet(browser, tmp_path, times):
-    api.compare_designs(*SQL_DESIGNS * times, output=tmp_path / "decision.html")
+    compare_designs(*SQL_DESIGNS * times, output=tmp_path / "decision.html")
     page = browser.new_page()
     page.goto((tmp_path / "decision.html").as_uri())
     assert page.locator(".node .copy.lagging").count() == 2 * times

@@ -1,12 +1,14 @@
 """A doubt about the input reaches the verdict of every command."""
 
 import shutil
+from functools import partial
 from pathlib import Path
 
 import pytest
 
 import quorate as api
 from tests.cli.running import quorate, refused
+from tests.sweeping import more
 
 pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
@@ -74,10 +76,10 @@ def test_every_command_states_a_condition(folder):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("other", ["databases/two-sentinels", "demo"])
-@pytest.mark.sampled
+@pytest.mark.parametrize("other", ["databases/two-sentinels", "demo/east.toml", *more(["demo"])])
 def test_a_second_cluster_in_the_folder_prevents_a_pass_until_it_is_accepted(folder, other):
-    shutil.copytree(PROOFS / other, folder, dirs_exist_ok=True)
+    copy = shutil.copy if other.endswith(".toml") else partial(shutil.copytree, dirs_exist_ok=True)
+    copy(PROOFS / other, folder)
     assert quorate("check", folder).returncode == 1  # It checks the other cluster, which fails.
     for command in ("advise", "availability"):
         assert quorate(command, folder).returncode == 3, command

@@ -9,7 +9,7 @@ from quorate.cli import COMMANDS
 from tests.cli.running import refused
 from tests.cli.small_inputs import ARGUMENTS, INPUTS, LINUX, RESULTS, WINDOWS, run
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 CLUSTERS = (*WINDOWS, *LINUX)
 REFUSALS = {
@@ -32,7 +32,6 @@ def test_no_command_is_forgotten():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("command", "name"), [*product(ARGUMENTS, INPUTS)])
-@pytest.mark.sampled
 def test_there_is_a_result_or_a_reason(command, name, tmp_path):
     finished = run(command, name, tmp_path)
     answered, reason = REFUSALS.get(command, (INPUTS, ""))

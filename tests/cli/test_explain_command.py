@@ -141,7 +141,6 @@ def test_every_windows_property_is_explained():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [*EXAMPLES, *PROOFS], ids=lambda p: f"{p.parent.name}/{p.name}")
-@pytest.mark.sampled
 def test_every_property_of_a_cluster_is_explained_for_its_family(path):
     loaded = load(path)
     family, config = loaded.family, loaded.config

@@ -24,6 +24,17 @@ WITH_DEMO = [ROOT / "README.md", ROOT / "docs/reviews.md", ROOT / "docs/takeover
 COLUMNS = 88
 """The width of a code block on the site."""
 
+FAILING = {
+    "corosync-split-brain": "two_node: 1",
+    "etcd-two-zones": "zone-a",
+    "pacemaker-late-fencing": "property cib-bootstrap-options",
+    "patroni-same-site": "synchronous_mode",
+    "proxmox-one-replica": "vm: 101",
+    "sentinel-no-persistence": 'save ""',
+    "sql-no-witness": 'depends_on = "[SQL Network Name] and [Data disk]"',
+}
+"""Each failing example, with text from the line that its last failure should point at."""
+
 
 def fitted(output):
     """Wrap the output as a terminal would, including the paragraph that is wrapped in a pipe."""
@@ -35,6 +46,18 @@ def fitted(output):
         own if re.match(r" {6}\S", own) else wrapped(own, COLUMNS) for own in joined.splitlines()
     )
     return "".join(f"{line}\n" for line in lines)
+
+
+def assert_names_the_line(checked, folder, expected):
+    places = re.findall(r"--> ([^:\n]+):(\d+)", checked.stdout)
+    assert (checked.returncode, len(places)) == (1, checked.stdout.count("\n  Fix: "))
+    file, number = places[-1]
+    assert expected in (folder / file).read_text(encoding="utf-8").splitlines()[int(number) - 1]
+
+
+def test_every_failing_example_is_checked_in_a_guide():
+    manual = "".join(page.read_text(encoding="utf-8") for page in PAGES)
+    assert {*FAILING} <= {*re.findall(r"(?m)^\$ quorate check ([\w-]+)", manual)}
 
 
 @pytest.mark.parametrize(
@@ -54,6 +77,8 @@ def test_a_page_shows_what_its_commands_print(page, tmp_path, rewrite):
         finished = quorate(*arguments, cwd=tmp_path)
         assert finished.stderr == ""
         codes.append(finished.returncode)
+        if arguments[0] == "check" and (expected := FAILING.get(Path(arguments[1]).stem)):
+            assert_names_the_line(finished, tmp_path, expected)
         lines = [] if arguments[0] == "init" else fitted(finished.stdout).splitlines(keepends=True)
         if block["output"].endswith("...\n"):
             lines[block["output"].count("\n") - 1 :] = ["...\n"]

@@ -11,6 +11,7 @@ from jsonschema import Draft202012Validator
 
 from tests.cli.running import quorate, refused
 from tests.cli.test_default_output import height
+from tests.cli.test_guides import FAILING
 from tests.spec_examples import FOLDER
 from tests.sweeping import more
 
@@ -35,16 +36,6 @@ DESIGNS = (
     "sentinel-three-hosts",
     "stretched-cluster",
 )
-FAILING = {
-    "corosync-split-brain": "two_node: 1",
-    "etcd-two-zones": "zone-a",
-    "pacemaker-late-fencing": "property cib-bootstrap-options",
-    "patroni-same-site": "synchronous_mode",
-    "proxmox-one-replica": "vm: 101",
-    "sentinel-no-persistence": 'save ""',
-    "sql-no-witness": 'depends_on = "[SQL Network Name] and [Data disk]"',
-}
-"""Each failing example, with text from the line that its last failure should point at."""
 ONE_OF_EACH_FAMILY = (
     "availability-group",
     "corosync-three-nodes",
@@ -119,7 +110,6 @@ def test_an_existing_file_is_kept(tmp_path):
 @pytest.mark.parametrize(
     "name", [*ONE_OF_EACH_FAMILY, *more(name for name in DESIGNS if name not in ONE_OF_EACH_FAMILY)]
 )
-@pytest.mark.sampled
 def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     written = quorate("init", name, cwd=tmp_path)
     program, *arguments = shlex.split(written.stdout.splitlines()[-1])
@@ -137,18 +127,3 @@ def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     elif not arguments[1].endswith((".toml", ".yaml")):
         # Windows designs and manifests cannot show everything about a running cluster.
         assert not re.search("(?m)^(warning|only if)", checked.stdout), checked.stdout
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("name", FAILING)
-@pytest.mark.sampled
-def test_each_failing_example_names_the_line_responsible(tmp_path, name):
-    written = quorate("init", name, cwd=tmp_path)
-    checked = quorate(*shlex.split(written.stdout.splitlines()[-1])[1:], cwd=tmp_path)
-    places = re.findall(r"--> ([^:\n]+):(\d+)", checked.stdout)
-    assert (checked.returncode, len(places)) == (1, checked.stdout.count("\n  Fix: ")), (
-        checked.stdout
-    )
-    file, number = places[-1]
-    lines = (tmp_path / file).read_text(encoding="utf-8").splitlines()
-    assert FAILING[name] in lines[int(number) - 1]

@@ -137,7 +137,6 @@ def test_no_setting_that_is_not_modelled_is_ignored(check, keys, code, said):
     [("crash = 1", 1, 0), ("isolation = 1", 1, 1), ("isolation = 2", 2, 1)],
 )
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_a_written_promise_about_isolation_counts(check, promise, times, code):
     pair = 'nodes = ["A", "B"]\nquorum.mode = "node-and-disk-majority"\nwitness.name = "Q"\n'
     run = check(f"{pair}survives.{promise}", f"survives-isolation({times})")

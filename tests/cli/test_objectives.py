@@ -7,8 +7,11 @@ import xml.etree.ElementTree as ET
 import pytest
 
 import quorate as api
+from quorate.analysis.changes.regressions import regressions
+from quorate.analysis.changes.revision import Revision
 from quorate.analysis.inputs import read_one
 from quorate.checker.objectives import Estimate
+from quorate.checker.progress import Progress
 from quorate.checker.results import Mark
 from tests.analysis.discovery.test_repositories import EXAMPLES
 from tests.cli.running import quorate
@@ -162,8 +165,9 @@ def test_compare_fails_if_a_data_answer_gets_worse(tmp_path, name):
     (old := tmp_path / "old.toml").write_text(text.replace('"asynchronous"', '"synchronous"'))
     added = '[[groups]]\nname = "Web"\nresources = [{ name = "IP", kind = "IP Address" }]\n'
     (new := tmp_path / "new.toml").write_text(text.replace("Orders", name) + added)
-    [change] = api.compare(old, new).clusters
-    assert [(r.mark, r.title) for r in change.regressions if r.kind == "data"] == [
+    # The data answers come from the faults' outcomes, so no property needs a result.
+    before, after = (Revision(api.load(path), api.Limits(), Progress(), []) for path in (old, new))
+    assert [(r.mark, r.title) for r in regressions(before, after) if r.kind == "data"] == [
         (Mark.FAIL, "lose-site Main")
     ]
 

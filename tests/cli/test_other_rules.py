@@ -138,7 +138,6 @@ def test_lemmas_that_hold_only_under_other_rules_need_a_new_proof(folder):
 
 @pytest.mark.parametrize(("guard", "code"), [('self.rm[r] == "prepared"', 0), ("True", 1)])
 @pytest.mark.parametrize("size", ["3", "any"])
-@pytest.mark.sampled
 def test_the_lemmas_of_a_spec_are_checked_against_its_current_text(tmp_path, size, guard, code):
     spec, sized = tmp_path / "two_phase.py", ("--size", f"RM={size}")
     quorate("init", "two-phase", cwd=tmp_path)

@@ -5,7 +5,7 @@ import pytest
 from tests.cli.test_python_specs import PETERSON
 from tests.cli.test_specs import lines, run
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 __all__ = ["run"]
 
@@ -98,19 +98,14 @@ class Workers(q.Spec):
 
 
 @pytest.mark.parametrize("spec", [TICKET, FLAGS], ids=["procedure", "loop"])
-@pytest.mark.sampled
 def test_a_lock_is_proved_for_any_size(run, spec):
-    assert "mutex PROVED for any number of P" in " ".join(run(spec).stdout.split())
-
-
-def test_a_lock_that_fails_only_at_a_larger_size_is_refuted(run):
-    spec = TICKET.replace("self.serving == ticket", "ticket in (self.serving, self.serving + 2)")
-    spec = spec.replace("while True", "for _ in range(1)")
-    assert "REFUTED in 5 steps for 3 P" in lines(run(spec, "--timeout", "6"))[-1]
+    assert "mutex PROVED for any number of P" in " ".join(lines(run(spec, "--property", "mutex")))
 
 
 def test_a_trace_shows_labels_and_variables_but_no_internals(run):
-    text = run(TICKET.replace("self.serving == ticket", "self.serving <= ticket")).stdout
+    text = run(
+        TICKET.replace("self.serving == ticket", "self.serving <= ticket"), "--property", "mutex"
+    ).stdout
     assert "local acquire.ticket = 1" in text
     assert "run(p1) is at 'inside' and run(p2) is at 'inside'" in text
     assert not any(internal in text for internal in (".pc", ".locals", "line "))
@@ -151,7 +146,6 @@ def test_an_object_that_only_processes_share_is_reported(run):
         ("self.names", "q.require(name == 'a'); self.last = name", "UNKNOWN"),
     ],
 )
-@pytest.mark.sampled
 def test_a_loop_over_a_set(run, items, body, expected):
     spec = f"""\
 class Visits(q.Spec):

@@ -7,7 +7,7 @@ import pytest
 from quorate.checker.installed import family_named
 from tests.cli.small_inputs import COROSYNC
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 pytest_plugins = ("pytester",)
 
@@ -33,12 +33,12 @@ PLUGIN = () if INSTALLED else ("-p", "quorate.pytest_plugin")
 
 @pytest.fixture
 def collected(pytester):
-    """Runs pytest on files in their own folder, in its own process."""
+    """Runs pytest on files in their own folder."""
 
-    def ran(*arguments, **files):
+    def ran(*arguments, runner=pytester.runpytest_inprocess, **files):
         for name, text in files.items():
             (pytester.path / f"{name}.toml").write_text(text, encoding="utf-8")
-        return pytester.runpytest_subprocess(*PLUGIN, *arguments)
+        return runner(*PLUGIN, *arguments)
 
     return ran
 
@@ -67,8 +67,10 @@ def test_a_claim_that_does_not_hold_fails_with_its_run_explained(collected):
     assert counted(result) == (1, 2, 0)
 
 
-def test_a_vacuous_requirement_fails_as_in_check(collected):
-    result = collected("two.toml", "-k", "planned-stop or minority", two=TWO)
+def test_a_vacuous_requirement_fails_as_in_check(collected, pytester):
+    """In a new process, the plugin has to import the families itself."""
+    selected = ("-k", "planned-stop or minority")
+    result = collected("two.toml", *selected, runner=pytester.runpytest_subprocess, two=TWO)
     assert counted(result) == (1, 1, 0)
     result.stdout.fnmatch_lines(["*the cluster refuses every planned stop*"])
 
@@ -142,7 +144,6 @@ class Counter({base}):
     ids=["mixin", "wrapped", "with a test", "imported base", "test_and_set", "factory"],
 )
 @pytest.mark.parametrize("arguments", [["my_spec.py"], ["-o", "quorate_files=my_*.py"]])
-@pytest.mark.sampled
 def test_every_spec_that_check_finds_is_collected(pytester, text, arguments):
     pytester.makepyfile(
         base=SPEC.format(base="q.Spec"), my_spec=text, my_helper="class A(int): ..."
@@ -159,7 +160,6 @@ def test_a_spec_on_the_command_line_may_have_any_file_name(pytester, name):
 
 
 @pytest.mark.parametrize("arguments", [["lab"], ["lab/build.ps1"], ["-o", "quorate_files=*.ps1"]])
-@pytest.mark.sampled
 @pytest.mark.usefixtures("without_fixes")
 def test_a_build_script_is_collected(pytester, arguments):
     script = "New-Cluster -Name Lab -Node A, B\nSet-ClusterQuorum -NodeMajority\n"
@@ -245,18 +245,18 @@ def test_selecting_an_optional_property_does_not_require_it(pytester):
     pytester.inline_run(*PLUGIN, "pve", "-k", "after-freeze").assertoutcome(passed=1)
 
 
-def test_an_ordinary_project_does_not_import_the_families(collected, pytester):
+def test_an_ordinary_project_does_not_import_the_families(pytester):
     pytester.makepyfile(
         test_own="import sys\ndef test(): assert 'quorate.families' not in sys.modules"
     )
     pytester.makefile(".txt", **{"docs/usage": ">>> 1\n1\n"})
     pytester.makefile(".md", **{"empty/notes": "Nothing."})
     pytester.makefile(".conf", corosync=COROSYNC)
-    assert counted(collected("test_own.py", "empty", "docs/usage.txt")) == (0, 2, 0)
+    result = pytester.runpytest_subprocess(*PLUGIN, "test_own.py", "empty", "docs/usage.txt")
+    assert counted(result) == (0, 2, 0)
 
 
 @pytest.mark.parametrize(("nodes", "outcome"), [("A", "failed"), ("AB", "xfailed")])
-@pytest.mark.sampled
 def test_a_property_fails_unless_each_fatal_fault_is_accepted(collected, nodes, outcome):
     entries = (
         f'[[accept]]\nclaim = "survives-crash(1)"\nfault = "crash {node}"\nreason = "we know"\n'

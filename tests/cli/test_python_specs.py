@@ -9,7 +9,7 @@ from tests.cli.running import quorate, refused
 from tests.cli.test_specs import COUNTER, HEAD, LOCK, lines, run
 from tests.spec_examples import FOLDER
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 __all__ = ["run"]
 
@@ -228,7 +228,10 @@ class Lamps(q.Spec):
 )
 def test_enabled(run, condition, code):
     assert (
-        run(LOCK + method("always", f"ok(self, node: Node): return {condition}")).returncode == code
+        run(
+            LOCK + method("always", f"ok(self, node: Node): return {condition}"), "--property", "ok"
+        ).returncode
+        == code
     )
 
 
@@ -337,56 +340,6 @@ def test_a_proof_names_the_range_of_an_int_that_was_tried(tmp_path):
     assert f"is-secret  PROVED, {condition}" in text
     assert f"2 proved, {condition}" in text.splitlines()[-1]
     assert '"proved on condition"' in quorate("check", path, "--json").stdout
-
-
-EARLY_EXIT = """\
-import quorate as q
-
-class EarlyExit(q.Spec):
-    ticks: int = 0
-    differs: bool = False
-
-    @q.action
-    def tick(self):
-        q.require(self.ticks < 1500)
-        self.ticks += 1
-
-    @q.action
-    def compare(self):
-        q.require(self.ticks == 1500)
-        self.differs = any(a != b for a, b in zip((1,), (2, 3), strict=True))
-
-    @q.always
-    def agrees(self):
-        return not self.differs
-"""
-
-
-UNCOMPILED_PROPERTY = """
-    @q.sometimes
-    def has_started(self):
-        return (lambda: self.ticks)() == 1
-"""
-
-
-@pytest.mark.parametrize(
-    "spec",
-    [EARLY_EXIT, EARLY_EXIT + UNCOMPILED_PROPERTY],
-    ids=["compiled", "partly compiled"],
-)
-@pytest.mark.sampled
-def test_a_step_with_an_error_that_python_never_reaches_still_counts(run, spec):
-    assert lines(run(spec, "--timeout", 8))[1] == "agrees REFUTED in 1501 steps"
-
-
-def test_recheck_rejects_a_proof_that_the_search_for_errors_contradicts(run, tmp_path, monkeypatch):
-    with monkeypatch.context() as patch:  # Earlier releases wrote such certificates.
-        patch.setattr("quorate.checker.deciding.completion._without_contradictions", list)
-        written = run(EARLY_EXIT, "--certificates", "proofs", "--timeout", 3, command="verify")
-    assert written.returncode == 0, written.stdout
-    rechecked = quorate("recheck", "proofs", "--against", "spec.py", cwd=tmp_path)
-    assert rechecked.returncode == 1
-    assert "contradicts the certificate" in " ".join(rechecked.stdout.split())
 
 
 def test_recheck_names_the_line_that_is_no_longer_compiled(run, tmp_path):

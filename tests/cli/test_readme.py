@@ -10,7 +10,7 @@ import pytest
 from tests.cli.running import quorate
 from tests.cli.test_guides import fitted
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 ROOT = Path(__file__).parents[2]
 

@@ -152,7 +152,6 @@ DAMAGES: dict[str, Callable[[Path], None]] = {
 
 
 @pytest.mark.parametrize("damage", DAMAGES.values(), ids=DAMAGES)
-@pytest.mark.sampled
 def test_a_damaged_certificate_costs_no_other(copied, damage):
     damage(manifests(copied)[0])
     run = quorate("recheck", copied, "--json")
@@ -313,7 +312,6 @@ def test_no_solver_reads_a_file_that_was_not_rebuilt(copied, tmp_path):
         ({"also": ("survives-crash(2)",)}, "not confirmed to be equivalent up to renaming"),
     ],
 )
-@pytest.mark.sampled
 def test_what_only_the_cluster_file_could_confirm_is_stated_beside_the_claim(
     copied, confirmed, forged, said
 ):

@@ -26,7 +26,7 @@ from tests.cli.running import CLUSTERS, quorate
 from tests.judging import hour
 from tests.oracles.database_files import PATRONI, changed, on_disk, without
 
-pytestmark = pytest.mark.usefixtures("without_fixes")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 PAIR = Cluster("pair", (Node("a", 1), Node("b", 2)))
 HOSTILE = Cluster(

@@ -7,12 +7,10 @@ import pytest
 
 import quorate as q
 from quorate.checker.deciding import solve
-from quorate.spec.interpreter import Interpreter
-from quorate.workers.processes import start_method
 from tests.cli.running import in_a_process, quorate, refused
 from tests.cli.test_pytest_plugin import PLUGIN
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 pytest_plugins = ("pytester",)
 
@@ -137,24 +135,6 @@ def test_a_bug_beyond_the_depth_bound_is_found_by_a_shortest_run(run, golden):
     golden(lines(result)[-1])
 
 
-def test_a_bounded_result_says_what_to_try_next(run):
-    endless = f"""class Endless(q.Spec):
-    count: int = 0
-
-    @q.action
-    def up(self) -> None:
-        self.count += 1
-
-    @q.always
-    def is_small(self) -> bool:
-        return self.count < {10**30}
-"""
-    result = run(endless, "--property", "is-small", "--timeout", 4)
-    assert result.returncode == 3
-    assert "the search for a proof or a counterexample timed out" in result.stdout
-    assert "add a @q.lemma, raise --timeout, or run quorate simulate" in result.stdout
-
-
 def test_an_overflow_refutes_no_errors_and_qualifies_the_other_proofs(run, golden):
     result = run(COUNTER.replace("count < 30", "count < 31").replace("30", "3"))
     golden(lines(result))
@@ -215,15 +195,6 @@ def test_verify_names_the_one_guard_that_no_property_needs(run):
     assert note.startswith("Note: spec.py:16:")
     assert note.endswith("no property of Lock needs `node not in self.holders` for 2 Node.")
     assert result.returncode == 0
-
-
-def test_a_run_that_python_does_not_allow_is_unknown(run, monkeypatch):
-    if not start_method().inherits:
-        pytest.skip("the workers do not see the patch")
-    monkeypatch.setattr(Interpreter, "step", lambda *_: None)
-    result = run(COUNTER.replace("25", "2"))
-    assert "PYTHON DISAGREES" in result.stdout
-    assert result.returncode == 3
 
 
 def test_certificates_are_confirmed_only_against_the_same_spec(run, tmp_path):

@@ -9,7 +9,7 @@ from tests.cli import running
 from tests.cli.running import quorate
 from tests.cli.small_inputs import COROSYNC
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("without_fixes")]
 
 
 class Terminal(io.TextIOWrapper):
@@ -46,7 +46,6 @@ def test_only_the_marks_are_coloured_and_no_file_is(conf, tmp_path):
 
 @pytest.mark.usefixtures("terminal")
 @pytest.mark.parametrize("env", [{"NO_COLOR": "1"}, {"TERM": "dumb"}])
-@pytest.mark.sampled
 def test_colour_can_be_switched_off(conf, env):
     assert "\x1b" not in quorate("check", conf, "--jobs", 1, env=env).stdout
 
@@ -57,7 +56,6 @@ def test_a_pipe_gets_no_colour(conf):
 
 @pytest.mark.usefixtures("terminal")
 @pytest.mark.parametrize(("command", "files"), [("advise", 1), ("compare", 2)])
-@pytest.mark.sampled
 def test_advise_and_compare_show_progress_and_clear_it(conf, command, files):
     said = quorate(command, *[conf] * files, "--jobs", 1).stderr
     assert re.search(r"\d+ of \d+ queries, \d+ s, waiting for ", said)

@@ -30,7 +30,6 @@ POSIX = pytest.mark.skipif(sys.platform == "win32", reason="needs links and name
         ("runs.txt", ("verify", str(ROOT / "proofs" / "windows/minority_rule.py"))),
     ],
 )
-@pytest.mark.sampled
 @pytest.mark.usefixtures("without_fixes")
 def test_a_file_in_the_way_is_kept_and_named(tmp_path, name, command):
     cluster, mine = tmp_path / "pair.toml", tmp_path / "out" / name

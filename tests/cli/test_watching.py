@@ -63,7 +63,7 @@ def test_changes_come_first_and_an_interrupt_ends_with_the_last_code(tmp_path):
     file.write_text(CLUSTER.format(crash=1))
     words = ["check", file, "--watch", "--claim", "survives-crash(1)", "--claim", "no-split-brain"]
     process = subprocess.Popen(
-        [sys.executable, "-m", "quorate", *map(str, words)],
+        [sys.executable, "-m", "quorate", *map(str, words), "--no-fixes"],
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,

@@ -10,7 +10,6 @@ import quorate as api
 from quorate.report.formats.schema import results_schema
 from tests.cli.running import quorate
 from tests.families.windows.what_if.clusters import cluster_file, running
-from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -240,15 +239,12 @@ def test_a_setting_that_is_not_modelled_leaves_a_promise_unknown(saved):
 
 @pytest.mark.parametrize(
     "text",
-    one_in(
-        2,
-        [
-            cluster_file("A B"),
-            cluster_file("AB CD", "share", on='site = "East"'),
-            cluster_file("AB CD", "cloud"),
-            cluster_file("AB C", "disk", "2008"),
-        ],
-    ),
+    [
+        cluster_file("A B"),
+        cluster_file("AB CD", "share", on='site = "East"'),
+        cluster_file("AB CD", "cloud"),
+        cluster_file("AB C", "disk", "2008"),
+    ],
 )
 def test_steps_stop_the_cluster_exactly_if_check_refutes_that_it_survives(saved, text):
     path = saved(text)
@@ -256,7 +252,7 @@ def test_steps_stop_the_cluster_exactly_if_check_refutes_that_it_survives(saved,
         "survives-crash(1)": [f"crash {name}" for name in api.load(path).config.cluster.node_names],
         "survives-site(1)": ["lose-site East", "lose-site West"],
     }
-    results = api.check(path, claims=[*steps]).results
+    results = api.check(path, claims=[*steps], fixes=False).results
     assert len(results) == len(steps)
     for result in results:
         stops = any("" in running(text, step) for step in steps[result.title])

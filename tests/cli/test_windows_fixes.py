@@ -9,7 +9,7 @@ import pytest
 from tests.cli.running import quorate
 from tests.real_powershell import run_powershell
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 DOCS = Path(__file__).parents[2] / "docs"
 

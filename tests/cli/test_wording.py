@@ -32,7 +32,6 @@ def printed(*arguments, exit_code=0):
 
 
 @each_family
-@pytest.mark.sampled
 def test_check(family, golden):
     path, _ = CLUSTERS[family]
     golden(printed("check", path, exit_code=1))
@@ -45,7 +44,6 @@ def test_what_if(family, golden):
 
 
 @each_family
-@pytest.mark.sampled
 def test_advise(family, golden):
     path, _ = CLUSTERS[family]
     golden(printed("advise", path))
