@@ -10,9 +10,8 @@ from pathlib import Path
 import pytest
 
 from tests.cli.running import posix_only, quorate
-from tests.sweeping import one_in
 
-pytestmark = [pytest.mark.slow, posix_only]
+pytestmark = [pytest.mark.slow, posix_only, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 HYPER_V, POSTGRES = "clusters/hyper-v.toml", "clusters/postgres"
 DYNAMIC, SETTINGS = f"{POSTGRES}/show-config.yml", f"{POSTGRES}/sites.with.toml"
@@ -60,6 +59,13 @@ def make(*arguments):
     environment["GITHUB_ACTIONS"] = "true"
     command = ["make", f"QUORATE={program}", *arguments]
     return subprocess.run(command, capture_output=True, text=True, env=environment, check=False)
+
+
+def commands_of(target):
+    """Let make prepare the base, but run its quorate commands in this process, where the rows of a
+    table share their answers."""
+    lines = make("--silent", target, "QUORATE=echo").stdout.splitlines()
+    return [quorate(*line.split(), env={"GITHUB_ACTIONS": "true"}) for line in lines]
 
 
 @pytest.fixture(autouse=True)
@@ -176,30 +182,32 @@ HARMLESS = {
 }
 
 
-@pytest.mark.parametrize(
-    ("base", "changes", "file", "text"), one_in(10, [*WORSE.values()]), ids=WORSE
-)
+@pytest.mark.parametrize(("base", "changes", "file", "text"), WORSE.values(), ids=WORSE)
 def test_a_worsening_change_fails_at_its_line(base, changes, file, text):
     pull_request(base, changes)
     [line] = (n for n, own in enumerate(Path(file).read_text().split("\n"), 1) if text in own)
-    run = make("verify")
+    [run] = commands_of("compare")
     summary = Path(".quorate/compare.md").read_text()
-    assert run.returncode != 0
+    assert run.returncode == 1
     assert summary.startswith("## FAIL: 1 worse, 1 same"), run.stdout + run.stderr
     assert summary.count("**Fail:**") == 1
     assert f"`{file}:{line}`" in summary
 
 
-@pytest.mark.parametrize(
-    ("base", "changes", "tally"), one_in(3, [*HARMLESS.values()]), ids=HARMLESS
-)
-@pytest.mark.sampled
+@pytest.mark.parametrize(("base", "changes", "tally"), HARMLESS.values(), ids=HARMLESS)
 def test_a_harmless_change_passes(base, changes, tally):
     pull_request(base, changes)
-    run = make("verify")
-    assert run.returncode == 0, run.stdout + run.stderr
-    assert run.stdout.endswith(f"PASS: {tally}.\n")
-    assert "::notice" not in run.stderr
+    check, compare = commands_of("verify")
+    for run in (check, compare):
+        assert run.returncode == 0, run.stdout + run.stderr
+        assert "::notice" not in run.stderr
+    assert compare.stdout.endswith(f"PASS: {tally}.\n")
+
+
+def test_a_failed_check_fails_the_gate_and_is_followed_by_the_comparison():
+    commit([])
+    run = make("verify", "QUORATE=false")
+    assert (run.returncode != 0, "compare .quorate/base ." in run.stdout) == (True, True)
 
 
 @pytest.mark.external
@@ -225,4 +233,4 @@ def test_the_first_clusters_are_added():
 
 def test_a_moved_top_folder_is_still_compared():
     pull_request([], [ASYNCHRONOUS, rename("clusters", "ha")])
-    assert "FAIL: 1 worse, 1 same" in make("compare").stdout
+    assert "FAIL: 1 worse, 1 same" in commands_of("compare")[0].stdout
