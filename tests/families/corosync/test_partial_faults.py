@@ -12,6 +12,7 @@ from quorate.errors import InputError
 from quorate.families.corosync.config import Cluster, Node
 from quorate.families.corosync.family import Corosync
 from quorate.families.proxmox.readers.bonds import with_bonds
+from tests.sweeping import TIMES
 
 pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
@@ -142,6 +143,7 @@ def test_without_fencing_resources_outlive_pacemaker(write):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [THREE, QDEVICE, CEPH, PAIR, POWER, SBD], ids=lambda p: p.stem)
+@pytest.mark.drawn
 def test_every_sequence_of_faults_has_an_outcome_or_a_reason(path):
     loaded, chance = load_together([path], None), random.Random(1)
     names = loaded.family.cluster_of(loaded.config).names
@@ -152,7 +154,7 @@ def test_every_sequence_of_faults_has_an_outcome_or_a_reason(path):
         for v in ("kill", "start")
     ]
     choices = [f"{verb} {name}" for verb in (*verbs, f"cut {names[0]}") for name in names]
-    for _ in range(8):
+    for _ in range(3 * TIMES):
         steps = [f"{chance.choice(['freeze', 'stall-disk', 'kill corosync on'])} {names[0]}"]
         for step in chance.sample([*choices, "heal"], 6):
             with suppress(InputError):
