@@ -155,6 +155,7 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
         )
 
 
+@pytest.mark.usefixtures("without_fixes")
 def test_a_proof_whose_condition_has_failed_is_not_reported(pytester):
     [report] = api.check(pytester.path / example("sql-no-witness")).reports
     assert "the cluster keeps running" in [result.condition for result in report.results]

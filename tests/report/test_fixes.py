@@ -12,6 +12,7 @@ from quorate.checker.results import Mark
 from quorate.families.glossary.properties import Section
 from quorate.report.formats.markdown import markdown_text
 from tests.cli.running import quorate
+from tests.sweeping import more
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -52,7 +53,7 @@ def failures(*paths, **options):
         ("patroni-synchronous", {"ttl: 30": "ttl: 30\npause: true"}, "pause: true"),
         ("proxmox-one-replica", {}, "vm: 101"),
         ("proxmox-pair", {"size=32G": "replicate=0"}, "disk-0,replicate=0"),
-        ("proxmox-pair", {"size=32G": "backup=0,replicate=0,size=32G"}, "replicate=0"),
+        *more([("proxmox-pair", {"size=32G": "backup=0,replicate=0,size=32G"}, "replicate=0")]),
         ("proxmox-pair", {"target pve2": "target pve2\n\tdisable"}, "3 | disable"),
         ("sentinel-no-persistence", {}, 'save ""'),
         ("sentinel-three-hosts", {"6379 2": "6379 3"}, "6379 3"),
@@ -92,10 +93,12 @@ def test_a_report_says_that_it_withholds_a_line():
         ("proxmox-one-replica", "a new file proxmox-one-replica/cluster.with.toml,"),
     ],
 )
+@pytest.mark.usefixtures("without_fixes")
 def test_a_hint_names_the_file_for_an_accept_entry(name, where):
     assert f"add [[accept]] to {where}" in failures(example(name))[0].remedies[-1]
 
 
+@pytest.mark.usefixtures("without_fixes")
 def test_a_hint_names_an_existing_settings_file():
     path = example("corosync-split-brain")
     settings = path.with_suffix(".with.toml")
@@ -174,7 +177,8 @@ REMEDIES = {
 """The changes that `explain` recommends for the warnings of each example."""
 
 
-@pytest.mark.parametrize("name", cluster_examples())
+@pytest.mark.usefixtures("without_fixes")
+@pytest.mark.parametrize("name", [*REMEDIES, *more(sorted({*cluster_examples()} - {*REMEDIES}))])
 def test_every_warning_has_a_remedy_that_removes_it(name, monkeypatch):
     [report] = api.check(example(name)).reports
     warned = {own for warning in report.marked(Mark.WARNING) for own in warning.ids}
@@ -185,6 +189,8 @@ def test_every_warning_has_a_remedy_that_removes_it(name, monkeypatch):
     if warned:
         Path("changed").mkdir()
         monkeypatch.chdir("changed")
-        [after] = api.check(example(name, REMEDIES[name])).reports
+        titles = [r.title for warning in report.marked(Mark.WARNING) for r in warning.results]
+        [after] = api.check(example(name, REMEDIES[name]), claims=titles).reports
+        print(name, warned, titles, [(r.title, r.mark) for f in after.findings for r in f.results])
         left = after.marked(Mark.FAIL, Mark.UNKNOWN, Mark.WARNING)
         assert not [finding.text for finding in left if warned.intersection(finding.ids)]

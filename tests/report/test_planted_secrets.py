@@ -4,6 +4,7 @@ import pytest
 
 from tests.cli.running import quorate
 from tests.families.edited import example, file, fixture
+from tests.sweeping import more
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
@@ -88,9 +89,15 @@ PLANTED = {
 FORMATS = ("--junit", "out/r.xml", "--sarif", "out/r.sarif", "--markdown", "out/r.md")
 GITHUB = {"GITHUB_ACTIONS": "true"}
 
+# CI tries each reader with the first three commands, and all commands with one reader.
+CASES = [
+    *((name, None if name == "corosync" else 3) for name in PLANTED),
+    *more((name, None) for name in PLANTED if name != "corosync"),
+]
 
-@pytest.mark.parametrize("name", PLANTED)
-def test_no_command_repeats_a_planted_marker(tmp_path, monkeypatch, name):
+
+@pytest.mark.parametrize(("name", "count"), CASES)
+def test_no_command_repeats_a_planted_marker(tmp_path, monkeypatch, name, count):
     monkeypatch.chdir(tmp_path)
     before, after = (
         given.save(tmp_path / side).relative_to(tmp_path)
@@ -98,18 +105,18 @@ def test_no_command_repeats_a_planted_marker(tmp_path, monkeypatch, name):
     )
     (tmp_path / "out").mkdir()
     commands = [
-        ("check", after, "-v", "-o", "out/check", *FORMATS),
-        ("check", after, "--json"),
+        ("check", after, "-v", *FORMATS),
+        ("what-if", after, "-v"),
+        ("convert", after),
+        ("check", after, "--json", "-o", "out/check"),
         ("compare", before, after, "-v", "-o", "out/compare.html", *FORMATS),
         ("compare", after, before, "--json", *FORMATS),
-        ("what-if", after, "-v"),
         ("availability", after, "-v"),
         ("advise", after, "--timeout", 1),
         ("review", after, "-o", "out/review"),
         ("audit", "after", "-o", "out/audit"),
-        ("convert", after),
     ]
-    for command in commands:
+    for command in commands[:count]:
         run = quorate(*command, env=GITHUB)
         assert run.returncode != 2 or command[0] not in {"check", "compare"}, run.stderr
         assert MARKER not in run.stdout + run.stderr, command

@@ -42,8 +42,9 @@ def design(seed):
 
 
 def design_with(plant, seed):
-    """A design with only this mistake. Seed 0 gives one of the smallest."""
-    rng = random.Random(f"{plant.__name__} {seed}")
+    """A design with only this mistake. With seed 0, most mistakes are planted in the same two
+    small designs, so that their tests share most proofs."""
+    rng = random.Random(f"{plant.__name__} {seed}" if seed else 21)
     for attempt in count():
         document = _sound(rng, most_roles=2 if seed else 1)
         is_small = len(document["nodes"]) <= 2 + attempt // 100

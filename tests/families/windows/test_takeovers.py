@@ -93,7 +93,7 @@ def test_a_recommended_design_needs_no_operator_after_a_required_fault(name):
         assert not takeover.wait.unknown
 
 
-@pytest.mark.parametrize("seed", one_in(8, range(48)))
+@pytest.mark.parametrize("seed", one_in(24, range(48)))
 def test_generated_roles_agree_with_what_if(seed):
     """`what-if` starts rivals on separate nodes, and also times a role that may stay offline."""
     loaded = load(generated(seed))

@@ -280,6 +280,7 @@ def test_heartbeats_stop_at_their_floor(read, cluster, threshold, delay, floor):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("asked_once")
 def test_a_third_node_saves_the_arbitration(read):
     loaded = read(cluster_file("AB", "share", more=f"{replicas('AB')}[objectives]\ntakeover = 30"))
     [repair] = quorate.advise(loaded.source).repairs
@@ -339,7 +340,7 @@ def test_the_warnings_about_an_availability_group(read, is_stretched, keys, warn
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("without_fixes")
+@pytest.mark.usefixtures("asked_once", "without_fixes")
 def test_a_lease_that_is_late_only_between_fault_domains_gets_one_warning(read):
     group = replicas("AB").replace('Group"', 'Group", lease_timeout = 40000')
     relaxed = "[heartbeats]\nsame_subnet_threshold = 40\ncross_subnet_threshold = 40\n"

@@ -1,16 +1,19 @@
 """Clicks through the map of each family, and compares it with what-if."""
 
+import math
 import re
 from dataclasses import replace
-from itertools import islice
 
 import pytest
 
+import quorate
+from quorate.checker.failures import Parts
 from quorate.checker.layout import ClusterState, PartState
 from quorate.checker.results import Mark
 from quorate.drawing.looks import Look
 from quorate.report.faults import steps_of
 from quorate.report.html.replays import FixResult, Replay
+from quorate.report.html.review import MAP_SECONDS
 from quorate.report.html.review import page as page_of
 from tests.report.html.mapped import EXAMPLES, reviewed, what_if
 from tests.report.html.test_page_in_a_browser import browser
@@ -70,7 +73,10 @@ def test_clicks_show_what_what_if_answers(opened, name):
     assert page.locator(".view").first.bounding_box()["y"] < 600
     stored = done.review.map.as_it_is.answers
     pairs = [faults for faults in stored if faults[1:] and not isinstance(stored[faults], str)]
-    for faults in (*(faults for faults in stored if len(faults) == 1), *islice(pairs, 0, None, 9)):
+    for faults in (
+        *(faults for faults in stored if len(faults) == 1),
+        *pairs[:: max(9, len(pairs) // 3)],
+    ):
         page.click("#map-reset")
         for fault in faults:
             click(page, fault)
@@ -119,8 +125,35 @@ def test_a_failing_review_opens_on_its_counterexample_and_is_never_green(opened)
     assert page.inner_text(".outcome.note #map-verdict strong") == "Cluster is up."
 
 
-def test_the_fix_keeps_the_fault_and_shows_it_being_survived(opened):
-    page = opened("witness-in-east")
+WITNESS_IN_EAST = """\
+name = "ERP"
+version = "2022"
+sites = ["East", "West"]
+nodes = [
+    { name = "HV1", site = "East" },
+    { name = "HV2", site = "East" },
+    { name = "HV3", site = "West" },
+    { name = "HV4", site = "West" },
+]
+quorum.mode = "node-and-file-share-majority"
+witness.site = "East"
+survives.site = 1
+
+[[groups]]
+name = "Web"
+stateless = true
+resources = [{ name = "Server", kind = "Generic Service" }]
+"""
+
+
+def test_the_fix_keeps_the_fault_and_shows_it_being_survived(opened, tmp_path, monkeypatch):
+    monkeypatch.setattr("quorate.report.html.review.MAP_SECONDS", MAP_SECONDS)
+    monkeypatch.setattr("quorate.report.html.survey.MOST_FURTHER", 0)
+    monkeypatch.setattr("quorate.report.html.survey.PARTIAL_WORK", math.inf)
+    (path := tmp_path / "east.toml").write_text(WITNESS_IN_EAST, encoding="utf-8")
+    [checked] = quorate.check(path, claims=["survives-site(1)"]).clusters
+    builder = checked.loaded.family.review_builder(checked, checked.advice, str, 600, Parts([]))
+    page = opened("", text=page_of(builder.review()))
     assert page.title().endswith("east.toml)")
     assert part(page, "site East").get_attribute("data-action") == "fail"
     assert "Web offline" in part(page, "node HV3").inner_text()

@@ -281,6 +281,7 @@ groups = [{ name = "Files", resources = [{ name = "F:", kind = "disk" }] }]
 """
 
 
+@pytest.mark.usefixtures("asked_once")
 def test_three_nodes_and_one_group_print_on_six_pages(page, tmp_path):
     (tmp_path / "c.toml").write_text(THREE_NODES, encoding="utf-8")
     assert quorate("review", tmp_path / "c.toml", "-o", tmp_path / "out").returncode == 1

@@ -14,7 +14,7 @@ from quorate.families.windows.readers import parse_native
 from quorate.report.findings import Mark
 from tests.families.windows.advice.advising import LIMITS, advice_for, patched
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
 TWO_COPIES = (
     '\nvirtual_disks = [{ name = "V", resiliency = "two-way-mirror", fault_domain = "site" }]'

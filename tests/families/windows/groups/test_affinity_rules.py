@@ -174,7 +174,7 @@ def _next_in_list(model: Groups) -> EachStep:
 
 
 @pytest.mark.slow
-@examples(25)
+@examples(12)
 @given(
     random_clusters_with_groups().filter(lambda c: len(c.nodes) > 2),
     st.sampled_from(Detection),

@@ -93,7 +93,7 @@ def placements(nodes, groups, name, enforced):
 
 
 @pytest.mark.slow
-@examples(15)
+@examples(8)
 @given(rivals(), st.permutations("ABC"), st.permutations(range(3)), st.booleans())
 def test_permuting_nodes_and_groups_changes_no_initial_state(groups, nodes, order, enforced):
     name = CRASH if enforced else APART

@@ -516,12 +516,15 @@ def test_places_keep_what_they_do_not_leave_out_by_name():
     assert [node.votes for node in places.nodes] == [1, 1]
 
 
+@cache
+def _texts_of_a_program(kind):
+    claims = [*claims_about_groups(_with(_program("one", kind)))]
+    models = {scenario: scenario.model() for scenario in {claim.scenario for claim in claims}}
+    return [_text(claim, models[claim.scenario]) for claim in claims]
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", PROGRAMS)
 def test_kinds_of_programs_are_equivalent_in_the_model(kind):
     """The text of the system is the same, and so are those of all claims about it."""
-    one, other = (
-        claims_about_groups(_with(_program("one", own))) for own in (ResourceKind.SERVICE, kind)
-    )
-    for theirs, ours in zip(one, other, strict=True):
-        assert _text(ours, ours.scenario.model()) == _text(theirs, theirs.scenario.model())
+    assert _texts_of_a_program(kind) == _texts_of_a_program(ResourceKind.SERVICE)

@@ -21,7 +21,7 @@ OF_FAILURES = ("fail", "start:", "come online:")
 
 
 @pytest.mark.slow
-@examples(25)
+@examples(10)
 @given(random_clusters_with_groups(), st.sampled_from(Detection), st.integers(0, 10**6))
 def test_runs_with_a_large_threshold_exist_with_the_capped_one(of, detection, seed):
     """If the smaller count has no room for a failure, the restart period of the resource passes

@@ -25,7 +25,7 @@ from quorate.families.windows.topics import not_checked, remedies, with_topics
 from quorate.families.windows.unmodelled import applicable_claims
 from quorate.report.builder import questions
 
-pytestmark = pytest.mark.usefixtures("asked_once")
+pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 EXPORTS = Path(__file__).parents[3] / "testdata" / "windows"
 
@@ -199,7 +199,6 @@ OWNERS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("case", OWNERS)
-@pytest.mark.usefixtures("without_fixes")
 def test_impossible_failover_and_failback_are_reported(case, answer, golden):
     imported, expected = OWNERS[case]
     names = [c.name for c in applicable_claims(imported, "G") if c.name in MISTAKES]
@@ -266,7 +265,6 @@ def pair_with_share(**witness):
         (pair_with_share() | {"version": "2008 R2"}, ""),
     ],
 )
-@pytest.mark.usefixtures("without_fixes")
 def test_patching_includes_the_shutdown(settings, reason, answer):
     role = {"resources": [{"name": "App", "writes_to": ["V"]}]}
     mark, line = answer(design(role, volumes=["V"], **settings), "can-be-drained")
@@ -303,7 +301,6 @@ def test_the_warnings_of_every_healthy_pair_come_last():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["can-be-drained", "comes-back-after-failure"])
-@pytest.mark.usefixtures("without_fixes")
 def test_more_rivals_than_nodes_do_not_remove_claims(name, answer):
     roles = [{"name": n, "resources": [n.lower()], "anti_affinity": ["x"]} for n in "GHI"]
     imported = design(*roles, nodes=["A", "B"], failover={"enforced_anti_affinity": True})

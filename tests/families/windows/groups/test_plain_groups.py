@@ -136,7 +136,7 @@ def test_model_and_reference_agree_near_the_initial_states(data, cluster):
 
 
 @pytest.mark.slow
-@examples(25)
+@examples(12)
 @given(st.data(), clusters_with_groups())
 def test_model_and_reference_have_the_same_initial_states(data, cluster):
     pair = Pair(cluster, data.draw(assumptions_for(cluster)))

@@ -116,9 +116,9 @@ def walk(model: Groups, steps: int, seed: int) -> Trace:
     interpreter, taken = Interpreter(system), Counter[str]()
     start = state = initial(system)
     found = []
+    every = [(action, inputs) for action in system.actions for inputs in choices_of(action)]
     for _ in range(steps):
-        tries = [(action, inputs) for action in system.actions for inputs in choices_of(action)]
-        tries.sort(key=lambda one: random.random() * (1 + taken[one[0].name]) * rare(one[0]))
+        tries = sorted(every, key=lambda t: random.random() * (1 + taken[t[0].name]) * rare(t[0]))
         action, inputs = next(
             (action, inputs)
             for action, inputs in tries

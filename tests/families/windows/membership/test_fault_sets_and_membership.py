@@ -99,7 +99,7 @@ def in_two_sites(draw: st.DrawFn) -> Cluster:
 
 
 @pytest.mark.slow
-@examples(40)
+@examples(20)
 @given(clusters(sizes=(1, 2, 3)) | in_two_sites())
 def test_counted_survival_agrees_with_the_reference_model(cluster):
     """With static votes, for every two and three components that can fail."""

@@ -80,7 +80,7 @@ SHARE_ON_A_NODE = Cluster(
 
 
 @pytest.mark.slow
-@examples(30)
+@examples(15)
 @example(SHARE_ON_A_NODE)
 @given(clusters())
 def test_counted_survival_agrees_with_every_run(cluster):

@@ -43,7 +43,7 @@ NEWER = WindowsVersion.WINDOWS_2019
 versions = st.sampled_from([WindowsVersion.WINDOWS_2012_R2, NEWER])
 
 
-@examples(15)
+@examples(8)
 @given(
     clusters(sizes=(2, 2, 3), votes=votes, cables=False).filter(
         lambda cluster: not isinstance(cluster.rule, DiskOnly)

@@ -21,6 +21,7 @@ from quorate.families.windows.readers import document, json_schema, read_cluster
 from quorate.families.windows.readers.keys import KEYS
 from tests.corpus.random_clusters import clusters
 from tests.corpus.random_groups import random_clusters_with_groups
+from tests.sweeping import examples
 
 FILES = sorted((pathlib.Path(__file__).parents[4] / "proofs" / "clusters").glob("*.toml"))
 NOTHING_SAID = Requirements()
@@ -37,9 +38,11 @@ def travelled(cluster: Cluster, requirements: Requirements = NOTHING_SAID) -> Cl
 
 
 @pytest.mark.slow
+@examples(50)
 @given(random_clusters_with_groups())
-def test_a_cluster_with_groups_is_read_back_from_its_document(cluster):
+def test_a_cluster_with_groups_is_read_back_from_a_document_without_defaults(cluster):
     assert travelled(cluster) == cluster
+    assert list(defaults_written(document(cluster, Requirements()), "")) == []
 
 
 @pytest.mark.slow
@@ -79,12 +82,6 @@ def test_a_default_value_is_left_out_of_the_document():
             }
         ],
     }
-
-
-@pytest.mark.slow
-@given(random_clusters_with_groups())
-def test_no_default_is_written(cluster):
-    assert list(defaults_written(document(cluster, Requirements()), "")) == []
 
 
 def defaults_written(value: Any, path: str):

@@ -131,9 +131,8 @@ def assert_is_an_outcome(text, result):
         assert any(allows(service, role.owner, online=online) for service in services)
 
 
-@pytest.mark.parametrize("seed", [*range(4), *more(range(4, 10 * TIMES))])
+@pytest.mark.parametrize("seed", [0, *more(range(1, 10 * TIMES))])
 @pytest.mark.usefixtures("without_fixes")
-@pytest.mark.sampled
 def test_what_if_agrees_with_the_verdicts_of_check(seed, tmp_path):
     text, path = generated(seed), tmp_path / "cluster.toml"
     path.write_text(text, encoding="utf-8")

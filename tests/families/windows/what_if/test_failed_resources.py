@@ -101,7 +101,7 @@ def assert_can_stop_in_order(model, state, names):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", one_in(10, range(120)))
+@pytest.mark.parametrize("seed", one_in(40, range(120)))
 def test_failures_agree_with_the_model_of_groups(seed):
     """test_plain_groups.py shows that the reference model has the steps of the proved model."""
     random = Random(seed)

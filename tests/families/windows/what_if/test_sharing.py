@@ -14,7 +14,7 @@ from quorate.families.windows.membership.script import Script
 from quorate.families.windows.membership.script_model import ScriptModel, Settling, shared_model
 from quorate.families.windows.readers import parse_native
 from tests.families.windows.what_if.clusters import MODES, answer, cluster_file
-from tests.sweeping import TIMES, one_in
+from tests.sweeping import TIMES, more
 
 NODE_STEPS = ("crash", "shutdown", "stop", "start", "reboot", "isolate", "split", "drain")
 OTHER_STEPS = ("heal", "lose-witness", "repair-witness", "lose-site East", "lose-link East - West")
@@ -66,8 +66,7 @@ def unshared(config, texts):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", one_in(3, range(10 * TIMES)))
-@pytest.mark.sampled
+@pytest.mark.parametrize("seed", [0, *more(range(1, 10 * TIMES))])
 def test_shared_and_unshared_answers_agree_on_generated_clusters(seed):
     random, compared = Random(seed), 0
     healthy = random_config(random)
