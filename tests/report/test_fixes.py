@@ -157,22 +157,11 @@ def test_a_fix_states_the_conditions_of_its_proof():
     assert alone.fix.caption == alone.fix.text
 
 
-def _third_site(last):
-    nodes = '{ name = "X1", site = "Third" }, { name = "X2", site = "Third" },'
-    return {f'"{last}"]': f'"{last}", "Third"]', "nodes = [": f"nodes = [{nodes}"}
-
-
-_MAIN = '{{ name = "{}", site = "Main", subnets = ["10.1.0.0/24"] }},'
 REMEDIES = {
-    "availability-group": {"nodes = [": 'nodes = ["X1", "X2", '},
-    "availability-group-dr": {"nodes = [": f"nodes = [{_MAIN.format('X1')}{_MAIN.format('X2')}"},
-    "campus-cluster": _third_site("Rack 2") | {"campus = true": ""},
-    "failover-cluster-instance": {"nodes = [": 'nodes = ["X1", '},
     "patroni-same-site": {"ttl: 30": "ttl: 30\nsynchronous_node_count: 2"},
     "sentinel-no-persistence": {
         'save ""': 'save ""\nmin-replicas-to-write 1\nmin-replicas-max-lag 2'
     },
-    "stretched-cluster": _third_site("West"),
 }
 """The changes that `explain` recommends for the warnings of each example."""
 
@@ -182,6 +171,7 @@ REMEDIES = {
 def test_every_warning_has_a_remedy_that_removes_it(name, monkeypatch):
     [report] = api.check(example(name)).reports
     warned = {own for warning in report.marked(Mark.WARNING) for own in warning.ids}
+    assert bool(warned) == (name in REMEDIES)
     for own in warned:
         text = "\n".join(explain(own))
         assert "Remedy: " in text
@@ -189,8 +179,6 @@ def test_every_warning_has_a_remedy_that_removes_it(name, monkeypatch):
     if warned:
         Path("changed").mkdir()
         monkeypatch.chdir("changed")
-        titles = [r.title for warning in report.marked(Mark.WARNING) for r in warning.results]
-        [after] = api.check(example(name, REMEDIES[name]), claims=titles).reports
-        print(name, warned, titles, [(r.title, r.mark) for f in after.findings for r in f.results])
+        [after] = api.check(example(name, REMEDIES[name])).reports
         left = after.marked(Mark.FAIL, Mark.UNKNOWN, Mark.WARNING)
         assert not [finding.text for finding in left if warned.intersection(finding.ids)]
