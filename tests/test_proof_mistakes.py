@@ -101,7 +101,7 @@ def test_the_last_screen_names_the_failed_property(mistake, target, tmp_path):
     assert run.returncode == 1, run.stdout + run.stderr
     announced, _, last_screen = run.stdout.partition("\nWhat was proved")
     assert name in announced
-    failed = re.findall(r"(?m)^(?:Refuted|Unexpected): (\S+), on ", last_screen)
+    failed = re.findall(r"(?m)^(?:Refuted|Unexpected): (\S+) \(proofs/\S+\), on ", last_screen)
     assert failed.count(name) == 1
     diagrams = re.findall(r"(?m)^ +Diagram: (.*)", last_screen)
     assert len(diagrams) == last_screen.count("\nRefuted: ")

@@ -11,7 +11,7 @@ import click
 
 from proofs.runner import hints, summary
 from proofs.runner.gallery import draw_failures, draw_gallery
-from proofs.runner.limits import GIVEN_UP, SHORT, Schedule, ScheduledLimits
+from proofs.runner.limits import GIVEN_UP, NOT_TRIED, SHORT, Schedule, ScheduledLimits
 from proofs.runner.quick import quick_claims
 from quorate.analysis.verify import verify
 from quorate.checker.results import Result
@@ -75,7 +75,8 @@ def checked(target: str, certificates: Path | None, printer: Printer) -> VerifyR
             status.write("")
         subject = written(result.claim.subject.name)
         reason = f" ({result.reason})" if result.reason else ""
-        printer.lines([f"{written(result.title)}, on {subject}: {result.verdict_text}{reason}"])
+        what = f"{written(result.title)}, on {subject}"
+        printer.lines([f"Not as expected: {what}: {result.verdict_text}{reason}"])
 
     if target != "hints":
         hints.unpack(HINTS)
@@ -101,8 +102,12 @@ def last_screen(report: VerifyReport, target: str) -> Iterator[str]:
     if failures := by_property(report.results):
         yield from run_lines(failures[0][0]) if failures[0][0].run else [""]
         yield from failure_lines(report.results)
-    if any(result.reason.endswith(GIVEN_UP) for result in report.results):
-        yield f"After a failure, each further query of the same family got only {SHORT:g} seconds."
+    if given_up := [result for result in report.results if GIVEN_UP in result.reason]:
+        untried = sum(result.reason.startswith(NOT_TRIED) for result in given_up)
+        yield (
+            "After a failure, the lemmas of its family may no longer hold, so its queries got only "
+            f"{SHORT:g} s each (timed out: {len(given_up) - untried}, not tried: {untried})."
+        )
     if report.errors:
         return
     if report.written.drawn and not failures:

@@ -24,7 +24,7 @@ MOST_PER_FAMILY = 150.0
 """The seconds for all those queries together. Without a failure, no family needs as many."""
 
 GIVEN_UP = "after a failure, a property whose lemmas may no longer hold gets little time"
-_NOT_ASKED = "it was not tried"
+NOT_TRIED = "it was not tried"
 
 Results: TypeAlias = AbstractContextManager[Iterator[Result]]
 Ask: TypeAlias = Callable[[Iterable[Query], float], Results]
@@ -90,10 +90,10 @@ class Schedule:
                         break
             for query in [*filter(is_hopeless, waiting)]:
                 del waiting[query]
-                yield Result(query, Unknown(f"{_NOT_ASKED}; {MORE_TIME}", PORTFOLIO), 0.0, {})
+                yield Result(query, Unknown(f"{NOT_TRIED}; {MORE_TIME}", PORTFOLIO), 0.0, {})
 
     def _final(self, result: Result) -> Result:
-        if not (result.as_expected or result.reason.startswith(_NOT_ASKED)):
+        if not (result.as_expected or result.reason.startswith(NOT_TRIED)):
             self.announce(result)
         if not (result.as_expected or result.is_undecided):
             self.failed.add(_family(result.query))

@@ -77,6 +77,8 @@ def _row(subject: Subject, results: Sequence[Result]) -> tuple[str, ...]:
     outcomes = {result.as_expected for result in results}
     if outcomes != {True}:
         verdict = "FAILED" if False in outcomes else "UNKNOWN"
+        # A mutant that was not decided has not been missed.
+        caught = "" if any(result.is_undecided for result in broken) else caught
         return subject.title, f"{verdict}, see below", "", caught
     proved = _proved_sizes(results)
     if subject.properties:

@@ -165,7 +165,7 @@ def test_an_audit_lists_the_covered_faults_in_the_names_of_each_cluster(tmp_path
     written(tmp_path, {f"{s}.toml": PAIR.replace("East", s) + entry(None) for s in sites})
     audit = quorate.audit(tmp_path, output=tmp_path / "out")
     for site in sites:
-        assert f'covers "lose-site {site}".' in " ".join(" ".join(lines(audit)).split())
+        assert f'covers "lose-site {site}".' in " ".join(" ".join(lines(audit, tmp_path)).split())
         assert f"lose-site {site}" in (tmp_path / f"out/clusters/{site}.toml.html").read_text(
             "utf-8"
         )

@@ -8,6 +8,9 @@ from xml.etree import ElementTree
 
 import pytest
 
+from quorate.checker.failures import what_and_where
+from quorate.errors import InputError
+from quorate.families.corosync import spec as corosync_spec
 from tests.cli.running import quorate, refused
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
@@ -236,3 +239,14 @@ def test_a_bug_is_not_blamed_on_the_input(form, broken, mistake, monkeypatch):
     for text in texts:
         assert "this is a bug in quorate" in text
         assert "in the input" not in text
+
+
+def test_a_mistake_in_the_spec_of_a_family_is_a_bug_too():
+    ours = InputError("x is not defined", corosync_spec.__file__)
+    assert "bug in quorate" in what_and_where(ours)
+    assert "bug" not in what_and_where(InputError("x is not defined", "spec.py"))
+
+
+def test_a_claim_file_that_cannot_be_opened_is_no_bug():
+    Path(written("spec.py", "pass", "folder"), "other.py").mkdir()
+    assert "other.py: this is a directory" in refused(quorate("verify", "new"))

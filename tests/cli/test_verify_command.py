@@ -191,7 +191,7 @@ def test_what_is_not_as_expected_has_its_line_among_many(tmp_path):
     assert [" ".join(line.split()) for line in summary[1:-2]] == [
         "properties 3 proved 2 of 3",
         "covers 2 reached 2 of 2",
-        "Unexpected: no-split-brain, on c0",
+        f"Unexpected: no-split-brain ({file.as_posix()}), on c0",
         "PROVED. It should be refuted.",
     ]
 

@@ -17,6 +17,7 @@ from quorate._compat import uses_old_claims
 from quorate.checker.claim import Claim
 from quorate.checker.failures import bug_remark, is_own, what_and_where
 from quorate.checker.family import Family, Loaded, Quotable
+from quorate.checker.files import first_bytes
 from quorate.checker.model import Mutant
 from quorate.checker.query import Query, queries_about
 from quorate.checker.specs.files import (
@@ -223,10 +224,9 @@ def _run(file: Path) -> dict[str, Any]:
     name = f"_quorate_file_{digest(str(file.resolve()))}"
     # Since Python 3.15, looking up the source of a module without a loader warns.
     module = module_from_spec(ModuleSpec(name, SourceFileLoader(name, str(file))))
-    module.__file__, source = str(file), b""
+    module.__file__, source = str(file), first_bytes(file, -1)
     sys.modules[module.__name__] = module
     try:
-        source = file.read_bytes()
         with importing_from(file.resolve().parent):
             exec(compile(source, str(file), "exec", dont_inherit=True), vars(module))
     except (QuorateError, KeyboardInterrupt, Ended):

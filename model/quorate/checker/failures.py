@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TypeVar, TypeVarTuple
 
-from quorate.errors import BugError, Place, QuorateError
+from quorate.errors import BugError, InputError, Place, QuorateError
 
 _BUG = "this is a bug in quorate, please report it"
 
@@ -30,12 +30,14 @@ def what_and_where(error: BaseException) -> str:
     own = [frame for frame in frames if is_own(frame.filename)]
     remark = bug_remark(error)
     if isinstance(error, QuorateError) or (isinstance(error, ValueError) and not (own or remark)):
-        return _message(error)
+        return f"{remark}: {_message(error)}" if remark else _message(error)
     return "; ".join(filter(None, (_raised_at(error, own or frames), remark)))
 
 
 def bug_remark(error: BaseException) -> str:
     """Return a clause that names quorate as the cause, if its own code failed unintentionally."""
+    if isinstance(error, InputError) and _is_in_our_code(error.place):
+        return _BUG
     relevant = _outside_libraries(error)
     if isinstance(error, QuorateError | SyntaxError) or not relevant:
         return ""
@@ -44,7 +46,8 @@ def bug_remark(error: BaseException) -> str:
         return ""
     if any(is_own(frame.filename) for frame in relevant):
         return f"if your arguments are right, {_BUG} (in {_location(last)})"
-    return _BUG
+    # A wrong value in a claim can fail long after the claim file has run.
+    return f"unless a claim file passed a wrong value, {_BUG}"
 
 
 def as_bug(error: Exception, place: Place | str = "") -> BugError:
@@ -56,6 +59,13 @@ def _outside_libraries(error: BaseException) -> list[traceback.FrameSummary]:
     """Return the frames of quorate and of the user. The last one has misused any library."""
     frames = traceback.extract_tb(error.__traceback__)
     return [frame for frame in frames if is_own(frame.filename) or _is_ours(frame.filename)]
+
+
+def _is_in_our_code(place: Place) -> bool:
+    """The spec of a family is checked as a user's is, but its mistakes are ours."""
+    file = Path(place.source)
+    is_example = "examples" in file.parts
+    return file.suffix == ".py" and _is_ours(place.source) and not is_example
 
 
 def _message(error: BaseException) -> str:

@@ -9,7 +9,7 @@ from quorate.checker.query import QueryKind
 from quorate.checker.results import Result
 from quorate.errors import Place
 from quorate.report.text.notes import as_sentence
-from quorate.report.text.results import reason_lines, replay_lines, row, run_lines, some, table
+from quorate.report.text.results import NAMED, reason_lines, replay_lines, row, run_lines, table
 from quorate.report.text.table import flowing, plain_columns
 from quorate.text import abridged, enumerated, escaped, written
 
@@ -71,7 +71,10 @@ def failure_lines(results: Sequence[Result]) -> Iterator[str]:
             unknown.append(name)
             continue
         subjects = [*dict.fromkeys(r.claim.subject.name for r in same if _label(r) == label)]
-        yield flowing(f"{label}: {name}, on {some(subjects)}")
+        # The name of a cluster may contain commas.
+        clusters = "; ".join(abridged([*map(written, subjects)], NAMED))
+        source = f" ({first.place.source})" if first.place else ""
+        yield flowing(f"{label}: {name}{source}, on {clusters}")
         title = "" if first.title == first.claim.name else f"{written(first.title)}: "
         yield flowing(f"    {title}{first.verdict_text}. {_detail(first)}")
         if first.picture:
