@@ -75,7 +75,7 @@ def steps_by_property(family, config):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [1, *more(range(2, TIMES + 1))])
+@pytest.mark.parametrize("seed", [1, *more([0, *range(2, TIMES)])])
 @pytest.mark.parametrize("kind", [*GENERATORS, "windows"])
 def test_a_part_is_refuted_exactly_if_what_if_finds_an_outage(tmp_path, kind, seed):
     draw, family = Random(seed), family_named(kind)
