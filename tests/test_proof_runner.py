@@ -225,6 +225,13 @@ def test_without_a_failure_a_slow_query_gets_the_full_limit():
     assert all(result.as_expected for result in results.values())
 
 
+def test_the_proof_of_a_claim_that_never_happens_is_no_failure(monkeypatch):
+    monkeypatch.setattr(SimpleClaim, "expectation", Expectation.NEVER_HAPPENS)
+    asked, announced, _ = scheduled({"etcd 1": needs(1, PROVED), "etcd 2": needs(9, PROVED)})
+    assert asked == [("etcd 1", 20), ("etcd 2", 20)]
+    assert not announced
+
+
 def test_a_property_that_times_out_after_a_failure_is_not_tried_on_further_clusters():
     slow = {f"etcd live of {cluster}": needs(9, PROVED) for cluster in "AB"}
     asked, announced, results = scheduled(

@@ -10,10 +10,11 @@ from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
 from proofs.runner.quick import family_of
+from quorate.checker.claim import Expectation
 from quorate.checker.parallel.executor import Watch, Work
 from quorate.checker.parallel.local import PORTFOLIO, LocalProcesses
 from quorate.checker.parallel.run import Limits
-from quorate.checker.query import Query
+from quorate.checker.query import ProofFound, Query
 from quorate.checker.results import MORE_TIME, Result
 from quorate.system import Unknown
 
@@ -82,7 +83,7 @@ class Schedule:
                     query, family = result.query, _family(result.query)
                     del waiting[query]
                     yield result
-                    if hurried or not result.as_expected:
+                    if hurried or _is_unexpected(result):
                         spent[family] = spent.get(family, 0.0) + result.seconds
                     if _is_open(result):
                         slow_properties.add(_property(query))
@@ -93,9 +94,9 @@ class Schedule:
                 yield Result(query, Unknown(f"{NOT_TRIED}; {MORE_TIME}", PORTFOLIO), 0.0, {})
 
     def _final(self, result: Result) -> Result:
-        if not (result.as_expected or result.reason.startswith(NOT_TRIED)):
+        if _is_unexpected(result) and not result.reason.startswith(NOT_TRIED):
             self.announce(result)
-        if not (result.as_expected or result.is_undecided):
+        if _is_unexpected(result) and not result.is_undecided:
             self.failed.add(_family(result.query))
         return result
 
@@ -106,6 +107,13 @@ def _family(query: Query) -> str:
 
 def _property(query: Query) -> Hashable:
     return _family(query), query.claim.name, query.kind
+
+
+def _is_unexpected(result: Result) -> bool:
+    # A claim about a situation that never happens is proved first. Its cover decides the rest.
+    is_vacuous = result.claim.expectation is Expectation.NEVER_HAPPENS
+    awaits_cover = is_vacuous and isinstance(result.answer, ProofFound)
+    return not (result.as_expected or awaits_cover)
 
 
 def _is_open(result: Result) -> bool:
