@@ -61,7 +61,7 @@ def done(command: str, folder: Path, **env: str) -> subprocess.CompletedProcess[
 
 def gate(command: str, folder: Path, **env: str) -> list[subprocess.CompletedProcess[str]]:
     """Run make, but its quorate commands in this process, where the tests share their answers."""
-    printed = done(command, folder, QUORATE="@echo", **env)
+    printed = done(command, folder, QUORATE="@echo", MAKEFLAGS="--no-print-directory", **env)
     assert printed.returncode == 0, printed.stderr
     return [quorate(*line.split(), cwd=folder, env=env) for line in printed.stdout.splitlines()]
 
