@@ -5,7 +5,7 @@ CI draws the same examples every time (see conftest.py); the sweep draws new one
 """
 
 import os
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 import pytest
@@ -36,6 +36,15 @@ def one_in(every: int, rows: Sequence[Any]) -> list[Any]:
     return [
         pytest.param(*_values(row), marks=() if place % every == 0 else swept)
         for place, row in enumerate(rows)
+    ]
+
+
+def except_for(rows: Mapping[str, Any], *names: str) -> list[Any]:
+    """The rows as parameters, with their keys as ids. The named ones run only in `make sweep`."""
+    assert rows.keys() >= {*names}
+    return [
+        pytest.param(*_values(row), id=name, marks=swept if name in names else ())
+        for name, row in rows.items()
     ]
 
 

@@ -9,6 +9,7 @@ import pytest
 import quorate
 from quorate.analysis.examples import cluster_examples, files_of
 from quorate.checker.results import Mark
+from tests.sweeping import except_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -105,7 +106,10 @@ WORSE = {
 }
 
 
-@pytest.mark.parametrize(("name", "earlier", "changes", "old_text"), WORSE.values(), ids=WORSE)
+@pytest.mark.parametrize(
+    ("name", "earlier", "changes", "old_text"),
+    except_for(WORSE, "all hosts move into the accepted site"),
+)
 def test_a_worsening_edit_fails(tmp_path, name, earlier, changes, old_text):
     report = compared(tmp_path, name, earlier, changes)
     assert report.exit_code == 1

@@ -17,6 +17,7 @@ from quorate.report.html.review import MAP_SECONDS
 from quorate.report.html.review import page as page_of
 from tests.report.html.mapped import EXAMPLES, reviewed, what_if
 from tests.report.html.test_page_in_a_browser import browser
+from tests.sweeping import one_in
 
 __all__ = ["browser"]
 
@@ -67,7 +68,8 @@ def with_quorum(page):
     return {name.removeprefix("node ") for name, text in states if runs.search(text)}
 
 
-@pytest.mark.parametrize("name", EXAMPLES)
+# The page's script is the same for all families, and test_map.py checks the data of each.
+@pytest.mark.parametrize("name", one_in(3, EXAMPLES))
 def test_clicks_show_what_what_if_answers(opened, name):
     page, (done, _) = opened(name), reviewed(name)
     assert page.locator(".view").first.bounding_box()["y"] < 600

@@ -13,6 +13,7 @@ from quorate.families.windows.config import Dependency
 from quorate.families.windows.readers import parse_native
 from quorate.report.findings import Mark
 from tests.families.windows.advice.advising import LIMITS, advice_for, patched
+from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
@@ -86,14 +87,14 @@ def test_every_architecture_has_a_mistake_to_try():
     assert {name for name, *_ in MISTAKES} == architectures().keys()
 
 
-@pytest.mark.parametrize("name", [*dict.fromkeys(name for name, *_ in MISTAKES)])
+@pytest.mark.parametrize("name", one_in(3, [*dict.fromkeys(name for name, *_ in MISTAKES)]))
 def test_it_passes_without_a_warning(name):
     assert problems(architectures()[name]) == set()
 
 
 @pytest.mark.parametrize(
     ("name", "pattern", "replacement", "finding"),
-    MISTAKES,
+    one_in(3, MISTAKES),
     ids=[f"{row[0]}: {row[-1]}" for row in MISTAKES],
 )
 def test_a_mistake_is_noticed_and_the_first_advice_undoes_it(

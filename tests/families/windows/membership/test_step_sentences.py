@@ -23,6 +23,7 @@ from quorate.families.windows.membership.model import moments
 from quorate.system import Action, ActionKind, State, Step, Trace, Value
 from quorate.system.evaluate import evaluator
 from tests.corpus.cases import DISK, ONLY, SHARE, cluster, run
+from tests.sweeping import TIMES
 
 D = Mutant
 WALK = 100
@@ -142,6 +143,8 @@ def test_a_step_is_said_to_be_against_the_rules_just_where_it_is(of, mutant) -> 
             said = told(rules, now, step, against=against)
             assert ("against the rules" in said) is against, (step.action, said)
             seen[against] = now, step
+        if TIMES == 1 and (mutant is None or True in seen):
+            break
     assert (True in seen) is (mutant is not None)
     for against, (now, step) in seen.items():
         found = broken.model.explanation(Trace(now, (step,)), Context("a step", "it is over"))
