@@ -423,7 +423,7 @@ class ClaimItem(pytest.Item):
 
     def runtest(self) -> None:
         from quorate.checker.results import Mark
-        from quorate.report.text.summary import case_text, overview
+        from quorate.report.text.summary import case_text, details, overview
 
         report = self.parent.report
         if not self.parent.has_reported:
@@ -442,6 +442,8 @@ class ClaimItem(pytest.Item):
         if not results:
             pytest.skip("the property is already refuted at a smaller size")
         mark, text = Mark.worst(results), inert("\n\n".join(case_text(report, r) for r in results))
+        if report.status_finding:
+            mark, text = Mark.UNKNOWN, inert(details(report, report.status_finding))
         if mark in {Mark.FAIL, Mark.UNKNOWN}:
             self.parent.tolerate_baseline()
             raise ClaimFailed(text)

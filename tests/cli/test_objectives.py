@@ -1,12 +1,15 @@
 """Objectives decide the exit code, and reach every command and format."""
 
 import json
+import re
 import shutil
 import xml.etree.ElementTree as ET
+from itertools import product
 
 import pytest
 
 import quorate as api
+from benchmarks.databases import written
 from quorate.analysis.changes.regressions import regressions
 from quorate.analysis.changes.revision import Revision
 from quorate.analysis.inputs import read_one
@@ -119,11 +122,33 @@ def test_only_an_accepted_outage_is_excused(cluster):
         (("takeover = 46", 40), ("takeover = 47", 41), {Mark.WARNING}),
         (("takeover = 46", 40), ("", 40), {Mark.WARNING}),
         (("takeover = 46", 50), ("takeover = 46", 40), set()),
+        (("", 50), ("takeover = 46", 50), {Mark.WARNING, Mark.FAIL}),
     ],
 )
 def test_compare_reports_longer_waits_and_lost_objectives(cluster, before, after, marks):
     [change] = api.compare(cluster(*before, "old.toml"), cluster(*after, "new.toml")).clusters
     assert {regression.mark for regression in change.regressions} == marks
+
+
+@pytest.mark.usefixtures("without_fixes")
+def test_compare_does_not_pass_if_its_table_shows_the_requirements_begin_to_fail(tmp_path):
+    conf = EXAMPLES["corosync-three-nodes.conf"].read_text()
+    designs = [
+        (conf, "[survives]\ncrash = 1"),
+        (conf, '[objectives]\ntakeover = "45s"'),
+        (conf.replace("version: 2", "version: 2\ntoken: 300000"), '[objectives]\ntakeover = "45s"'),
+        (conf, "[survives]\ncrash = 2"),
+    ]
+    folders = [
+        written(tmp_path / str(number), {"corosync.conf": text, "corosync.with.toml": f"{own}\n"})
+        for number, (text, own) in enumerate(designs)
+    ]
+    rows = set()
+    for before, after in product(folders[:2], folders[2:]):
+        run = quorate("compare", before, after)
+        rows.add(re.search(r"Requirements +([A-Z]+).* ([A-Z]{4,})", run.stdout).groups())
+        assert run.returncode == 1
+    assert rows == {("PASS", "FAIL"), ("UNKNOWN", "FAIL")}
 
 
 def example(name, folder, file="", old="", new=""):

@@ -5,6 +5,7 @@ import re
 import pytest
 
 import quorate
+from quorate.analysis.present_state import snapshot_of, with_state
 from quorate.families.kit.health.forms import FORMS
 from quorate.families.kit.health.recognition import form_of_command
 from tests.families.edited import example
@@ -241,3 +242,57 @@ def test_a_log_makes_proofs_conditional(tmp_path):
 def test_every_line_of_a_pacemaker_status_counts(tmp_path, others, good, bad, note_id):
     loaded = load(tmp_path, "pacemaker", a=STATUS.replace(good, bad), **others)
     assert [note.id for note in complaints(loaded)] == note_id.split()
+
+
+@pytest.mark.parametrize(
+    ("name", "healthy", "faulty"),
+    [
+        ("hana_prd_sync_state", "SOK", "SFAIL"),
+        ("hana_prd_site_srHook_B", "PRIM", "SWAIT"),
+        ("data-data-status", "STREAMING|SYNC", "DISCONNECT"),
+        ("pingd", "1000", "0"),
+        ("#health-disk", "green", "red"),
+    ],
+)
+def test_an_attribute_is_judged_alike_in_every_form(tmp_path, name, healthy, faulty):
+    def outputs(value):
+        yield f"{PROMPT}pcs node attribute\nb: rack=2 {name}={value}\n"
+        attribute = f'<attribute name="{name}" value="{value}"/>'
+        yield f'<crm_mon version="2">\n<node name="b">\n{attribute}\n'
+
+    for value in (healthy, faulty):
+        for text in outputs(value):
+            loaded = with_state(load(tmp_path, "pacemaker", saved=text))
+            assert bool(complaints(loaded)) == bool(loaded.trouble) == (value == faulty)
+        lone = tmp_path / "saved.txt"
+        lone.write_text(STATUS.replace("data-data-status  \t: STREAMING|SYNC", f"{name} : {value}"))
+        assert bool(snapshot_of([lone]).faults) == (value == faulty)
+
+
+CRASHED, NODOWN = "1 daemons have recently crashed", "nodown flag(s) set"
+
+
+@pytest.mark.parametrize(
+    ("command", "checks", "note_id", "named"),
+    [
+        ("ceph -s", [CRASHED, "3 pgs not deep-scrubbed in time"], "ceph-housekeeping", CRASHED),
+        ("ceph health", [CRASHED], "ceph-housekeeping", CRASHED),
+        ("ceph -s", [CRASHED, NODOWN], "storage-not-ready", NODOWN),
+        ("ceph health", [NODOWN, CRASHED], "storage-not-ready", NODOWN),
+        ("ceph -s", [CRASHED, "swordfish is on fire"], "storage-not-ready", "HEALTH_WARN"),
+        ("ceph -s", [CRASHED, "(muted: OSD_DOWN)"], "storage-not-ready", "HEALTH_WARN"),
+        ("ceph -s | grep -v down", [CRASHED], "storage-not-ready", CRASHED),
+        ("ceph -s", [], "storage-not-ready", "HEALTH_WARN"),
+    ],
+)
+def test_a_ceph_warning_is_named_and_only_housekeeping_passes(
+    tmp_path, command, checks, note_id, named
+):
+    text = CEPH.replace("HEALTH_OK", "\n            ".join(["HEALTH_WARN", *checks]))
+    if command == "ceph health":
+        text = f"HEALTH_WARN {'; '.join(checks)}"
+    files = example("proxmox-ceph").add("saved.txt", f"{PROMPT}{command}\n{text}")
+    [note] = complaints(quorate.load(files.save(tmp_path)))
+    assert note.id == note_id
+    assert named in note.text
+    assert "swordfish" not in note.text

@@ -17,6 +17,7 @@ from quorate.analysis.check import Show, ignore, with_fix
 from quorate.analysis.discovery.found import Found
 from quorate.analysis.discovery.loading import PROJECT_FILE, AnyPath
 from quorate.analysis.discovery.survey import Survey
+from quorate.analysis.present_state import with_state
 from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.causes import replay_query
 from quorate.checker.cross_check import cross_checked
@@ -317,7 +318,7 @@ def _decide(
         results = placed(member.loaded, [*map(_without_causes, listed)])
         results = cross_checked(member.loaded, results, lambda: estimate.takeovers)
         noted = with_accepted_notes(member.selection, member.loaded, results)
-        checked = Checked(noted, results, estimate=estimate)
+        checked = Checked(with_state(noted), results, estimate=estimate)
         report = with_fix(checked, limits).report
         cluster = AuditedCluster(
             member.file,

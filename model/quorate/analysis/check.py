@@ -7,7 +7,8 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 from quorate.analysis.discovery.loading import AnyPath, optional_path
-from quorate.analysis.inputs import Inputs, StatusOnlyError, read_inputs, snapshot_of
+from quorate.analysis.inputs import Inputs, StatusOnlyError, read_inputs
+from quorate.analysis.present_state import snapshot_of, with_snapshot, with_state
 from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
@@ -20,8 +21,8 @@ from quorate.checker.objectives import Estimate
 from quorate.checker.parallel.run import InProcessLimits, Limits
 from quorate.checker.progress import Progress
 from quorate.checker.query import QueryKind
-from quorate.checker.results import Mark, Run
-from quorate.checker.selection import Selection, VariantSelection
+from quorate.checker.results import Mark, Result, Run
+from quorate.checker.selection import Selection, VariantSelection, is_called
 from quorate.checker.shared_causes import shared_causes
 from quorate.checker.spec_classes import load_class
 from quorate.checker.specs.files import Settings, Sizes
@@ -29,12 +30,12 @@ from quorate.checker.specs.guards import unneeded_guards
 from quorate.checker.specs.solved_results import free_in
 from quorate.checker.status_only import STATUS_ONLY, status_only
 from quorate.checker.takeovers import Takeover
-from quorate.errors import STANDARD_INPUT, InputError
+from quorate.errors import InputError
 from quorate.report.files.diagram import DiagramFile, diagram_file
 from quorate.report.files.labels import Called, always, labels
 from quorate.report.files.output import ArtifactWriter
 from quorate.report.files.renderer import renderer
-from quorate.report.reports import Checked, CheckReport, Diagram, placed
+from quorate.report.reports import Checked, CheckReport, Diagram, as_required, placed
 from quorate.report.text.specs import are_of_specs
 from quorate.spec.language import Spec
 from quorate.text import shell_word
@@ -232,12 +233,7 @@ def read_for_check(
         return inputs
     if len(inputs.loaded) == 1:
         return replace(inputs, loaded=[replace(inputs.loaded[0], snapshot=snapshot_of(paths))])
-    return replace(inputs, loaded=[*map(_with_snapshot, inputs.loaded)])
-
-
-def _with_snapshot(loaded: Loaded[Any]) -> Loaded[Any]:
-    source = "-" if loaded.source == STANDARD_INPUT else loaded.source
-    return replace(loaded, snapshot=snapshot_of([source, *loaded.others]))
+    return replace(inputs, loaded=[*map(with_snapshot, inputs.loaded)])
 
 
 def _without_guesses(loaded: Loaded[Any]) -> Loaded[Any]:
@@ -337,11 +333,21 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
     ]
     estimate = Estimate(loaded)
     results = cross_checked(loaded, results, lambda: [*estimate.takeovers, *outcomes()])
+    results = _with_required_answer(results, selection.names)
     drawn, written = writer.write(placed(loaded, results), called, everything=complete)
-    noted = with_accepted_notes(selection, loaded, results)
+    noted = with_state(with_accepted_notes(selection, loaded, results))
     return Checked(
         noted, drawn, differences, complete, written, estimate=estimate if complete else None
     )
+
+
+def _with_required_answer(results: list[Result], names: Sequence[str]) -> list[Result]:
+    """Without an answer to what was asked for, a check cannot pass, even if that is optional."""
+    asked = [result for result in results if result.is_claim and is_called(result.claim, names)]
+    undecided = {result.query for result in asked if result.is_undecided}
+    if not names or (len(names) > 1 and len(undecided) < len(asked)):
+        return results
+    return [as_required(result) if result.query in undecided else result for result in results]
 
 
 def file_labels(every: Sequence[Loaded[Any]]) -> list[Called]:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.analysis.changes.coverage_change import CoverageChange
-from quorate.analysis.changes.harmless_changes import reading
+from quorate.analysis.changes.harmless_changes import Inventory, reading
 from quorate.analysis.changes.hunks import MOST_READINGS, Hunk, hunks, without
 from quorate.analysis.changes.regressions import (
     improvements,
@@ -166,7 +166,7 @@ def _located(found: Sequence[Regression], before: Revision, after: Revision) -> 
     read_files = {*map(Path, filter(None, (after.loaded.source, after.loaded.supplement)))}
     for hunk in changes:
         with without(hunk, after.loaded) as loaded:
-            if loaded is None or modelled(loaded) != modelled(after.loaded):
+            if hunk.file in read_files or loaded is None or _are_read_apart(loaded, after.loaded):
                 read_files.add(hunk.file)
             if loaded is None:
                 suspects.append(hunk)
@@ -196,3 +196,10 @@ def _located(found: Sequence[Regression], before: Revision, after: Revision) -> 
         else one
         for one in found
     ]
+
+
+def _are_read_apart(undone: Loaded[Any], after: Loaded[Any]) -> bool:
+    """Whether the reader notices an edit. The model may not, if other members have the same."""
+    if modelled(undone) != modelled(after):
+        return True
+    return Inventory.of(undone).lookups != Inventory.of(after).lookups

@@ -16,6 +16,7 @@ from quorate.analysis.discovery.loading import (
     project_file_for,
     read_all,
 )
+from quorate.analysis.present_state import snapshot_of
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.installed import families
@@ -23,6 +24,7 @@ from quorate.checker.settings_files import is_settings_file
 from quorate.checker.snapshot import Snapshot
 from quorate.checker.specs.files import Settings
 from quorate.errors import InputError, Place
+from quorate.families import BUILT_ON
 from quorate.report.coverage import Gap
 from quorate.text import LISTED, abridged, enumerated, written
 
@@ -122,7 +124,8 @@ def read_inputs(
             from quorate.analysis.discovery.survey import Survey  # noqa: PLC0415
 
             if survey := Survey.of(group, output, run_specs=run_specs):
-                return surveyed(survey)
+                statuses = _scattered_statuses(survey)
+                return read_inputs(statuses) if statuses else surveyed(survey)
         if is_settings_file(files.path) and (owners := _read_owner(files.path)):
             return owners
         return Inputs([load_with_settings(group)])
@@ -132,24 +135,22 @@ def read_inputs(
         return sum(_all_of(partial(read_group, *group) for group in groups), Inputs([]))
     except InputError:
         if not (supplement or settings) and (snapshot := snapshot_of(paths, is_refused=True)):
-            if snapshot.product == "corosync" and [*map(str, paths)] == ["-"]:
-                with suppress(InputError):  # Its recogniser does not look into a pipe.
-                    return Inputs([families()["corosync"].read(Path("-"), None)])
+            if "corosync" in {snapshot.family, BUILT_ON.get(snapshot.family)}:
+                # The votes give a model, even if they are in a pipe or beside other statuses.
+                with suppress(InputError):
+                    return Inputs([families()["corosync"].read_together([*map(Path, paths)], None)])
             raise StatusOnlyError(snapshot, Place.of(Path(paths[0]))) from None
         raise
 
 
-def snapshot_of(paths: Sequence[AnyPath], *, is_refused: bool = False) -> Snapshot | None:
-    """Return what the paths show about a cluster's state, if they have only readable statuses."""
-    files = [*map(Path, paths)]
-    if any(file.suffix in {".py", ".vmt", ".toml", ".conf"} for file in files):
-        return None
-    # Checking a spec must not import the cluster families.
-    from quorate.analysis.discovery.lone_status import snapshot_in  # noqa: PLC0415
+def _scattered_statuses(survey: "Survey") -> list[Path]:
+    """Return the files of a folder of statuses, if a search does not take them for one cluster."""
+    from quorate.analysis.discovery.lone_status import files_in  # noqa: PLC0415
 
-    with suppress(InputError):
-        return snapshot_in(files, is_refused=is_refused)
-    return None
+    is_one_cluster = len(survey.clusters) == 1 and survey.clusters[0].loaded and not survey.gaps
+    if survey.project or is_one_cluster or not snapshot_of([survey.root]):
+        return []
+    return [*files_in(survey.root)]
 
 
 def surveyed(survey: "Survey") -> Inputs:

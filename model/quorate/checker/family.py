@@ -50,6 +50,14 @@ class Loaded(Generic[C]):
     """Whether quorate.toml lets the check fail, so that only a change for the worse counts."""
     snapshot: Snapshot | None = field(default=None, kw_only=True, compare=False, repr=False)
     """What the input shows about the cluster's state, if it consists only of statuses."""
+    trouble: Snapshot | None = field(default=None, kw_only=True, compare=False, repr=False)
+    """The state that the verdict names, if the statuses show a fault or are unclear."""
+
+    @property
+    def is_held_by_state(self) -> bool:
+        """Whether the state rules out a pass. With a configuration, only an outage does so here,
+        because the reader's notes say which proofs a lesser fault affects."""
+        return bool(self.trouble and (self.snapshot or self.trouble.outages))
 
     @property
     def arguments(self) -> str:

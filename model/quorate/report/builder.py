@@ -20,7 +20,7 @@ from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code
 from quorate.checker.single_faults import fault_in, restricted
 from quorate.checker.status_only import STATUS_ONLY, description_of
-from quorate.errors import NOT_AS_EXPECTED, STANDARD_INPUT, UNDECIDED, Place
+from quorate.errors import NOT_AS_EXPECTED, STANDARD_INPUT, UNDECIDED, Place, worst_exit_code
 from quorate.report.boundary import OUT_OF_SCOPE, unread_files
 from quorate.report.excerpts import Vocabulary
 from quorate.report.findings import Finding, Report, tally
@@ -64,8 +64,14 @@ def check_exit_code(
     loaded: Loaded[Any], results: Iterable[Result], estimate: Estimate | None = None
 ) -> int:
     """Return the exit code of `check`, where an unknown result counts only if it is required."""
-    if loaded.family is STATUS_ONLY:
-        return UNDECIDED
+    code = _code_of_design(loaded, results, estimate)
+    is_held = loaded.family is STATUS_ONLY or loaded.is_held_by_state
+    return worst_exit_code([code, UNDECIDED]) if is_held else code
+
+
+def _code_of_design(
+    loaded: Loaded[Any], results: Iterable[Result], estimate: Estimate | None
+) -> int:
     if loaded.defects or (estimate and estimate.marked(Mark.FAIL)):
         return NOT_AS_EXPECTED
     code = exit_code(result for result in results if result.outcome is not Outcome.OPEN)
@@ -95,11 +101,13 @@ class ReportBuilder:
             notes=worst_first(self.loaded.notes),
             results=[result for result in self.results if not result.is_implied],
             snapshot=self.loaded.snapshot,
+            state=self.loaded.trouble.state if self.loaded.trouble else None,
         )
         if family is STATUS_ONLY:
             text = "A status does not show the settings that decide what happens after a fault."
             finding = Finding(Mark.UNKNOWN, text, self._file)
-            return replace(report, findings=[finding], tally="nothing is proved or refuted")
+            last = "; ".join(("nothing is proved or refuted", *report.state_clauses))
+            return replace(report, findings=[finding], status_finding=finding, tally=last)
         if specs.are_of_specs(self.results):
             return self._with_vocabulary(specs.completed(report))
         report = replace(
@@ -116,10 +124,22 @@ class ReportBuilder:
             report = replace(report, scope=[*report.scope, *self._boundary()])
         if self.estimate:
             report = self._with_estimate(report, self.estimate)
+        if report.exit_code != _code_of_design(self.loaded, self.results, self.estimate):
+            finding = self._status_finding()
+            report = replace(report, findings=[finding, *report.findings], status_finding=finding)
         parts = [] if self.complete or report.exit_code else [*self._harmless_refutations()]
         if report.proved or not parts:
             parts.append(tally([report]))
+        parts += report.state_clauses
         return self._with_vocabulary(replace(report, tally="; ".join(parts)))
+
+    def _status_finding(self) -> Finding:
+        """Explain why a design without a failure does not pass."""
+        assert self.loaded.trouble
+        # A status without its configuration is described at the top of the report.
+        state = "" if self.loaded.snapshot else f"{self.loaded.trouble.text} "
+        text = f"{state}The check can pass only when the status shows no fault."
+        return Finding(Mark.UNKNOWN, text, self._file)
 
     def _with_estimate(self, report: Report, estimate: Estimate) -> Report:
         """Add the objectives. Only a met objective puts its conditions into the verdict."""

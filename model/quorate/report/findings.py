@@ -26,7 +26,7 @@ from quorate.checker.results import (
     place_json,
 )
 from quorate.checker.single_faults import fault_in
-from quorate.checker.snapshot import OPENINGS, Snapshot
+from quorate.checker.snapshot import OPENINGS, Snapshot, State
 from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, BugError, InputError, Place
 from quorate.report.excerpts import WITHHELD, Vocabulary, excerpt
 from quorate.text import abridged, enumerated, escaped, number_of
@@ -239,6 +239,17 @@ class Report:
     has_no_cluster: bool = False
     """Whether this is a comparison after which no cluster is left to check."""
     snapshot: Snapshot | None = None
+    state: State | None = None
+    """The cluster's present state, unless the statuses show no fault."""
+    status_finding: Finding | None = None
+    """The finding that makes the result unknown, if a status alone does so."""
+
+    @property
+    def state_clauses(self) -> list[str]:
+        """The clause with which the last line names the `state`, if there is one."""
+        if self.state == "unclear":
+            return ["the state of the cluster is unclear"]
+        return [f"the cluster is {self.state}"] if self.state else []
 
     @property
     def is_status_only(self) -> bool:
@@ -357,6 +368,7 @@ class Report:
             "scope": [*self.scope],
             "caveat": self.caveat,
             **({"status": self.snapshot.to_json()} if self.snapshot else {}),
+            **({"state": self.state} if self.state else {}),
             **({"estimate": self.estimate} if self.estimate else {}),
             **({"objectives": [o.to_json() for o in self.objectives]} if self.objectives else {}),
         }
@@ -390,6 +402,7 @@ def report_schema() -> dict[str, Any]:
     return object_schema(
         {"mark": MARK, "tally": TEXT, "findings": findings, **lists, "caveat": TEXT},
         estimate=TEXT,
+        state=status["state"],
         status=object_schema({**status, "spare_votes": {"type": ["integer", "null"]}}),
         objectives={"type": "array", "items": objective},
     )

@@ -322,9 +322,16 @@ class VerifyReport:
 def _as_verified(result: Result) -> Result:
     """Return a result as `verify` rates it: unlike `check`, it needs an answer to an open claim."""
     if result.as_expected is None and not (result.is_promised or result.claim.is_sometimes):
-        claim = replace(result.claim, expectation=Expectation.HOLDS)
-        result = replace(result, query=replace(result.query, claim=claim))
+        result = as_required(result)
     return replace(result, is_optional=False) if result.is_optional else result
+
+
+def as_required(result: Result) -> Result:
+    """Return an open claim's result as that of a requirement, which needs an answer."""
+    if result.is_promised and not result.claim.is_warning:
+        return result
+    claim = replace(result.claim, expectation=Expectation.HOLDS, is_warning=False)
+    return replace(result, query=replace(result.query, claim=claim))
 
 
 def placed(loaded: Loaded[Any], results: Sequence[Result]) -> list[Result]:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from quorate.analysis.discovery.search import Scan
-from quorate.analysis.inputs import snapshot_of
+from quorate.analysis.present_state import snapshot_of
 from tests.cli.running import quorate, refused
 from tests.families import health_outputs
 from tests.families.lone_statuses import (

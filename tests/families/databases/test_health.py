@@ -11,11 +11,14 @@ import pytest
 from benchmarks.databases import member_list
 from quorate.analysis.discovery.search import Scan
 from quorate.analysis.inputs import read_inputs
+from quorate.analysis.present_state import snapshot_of
 from quorate.errors import InputError
 from tests.families.databases.inputs import PATRONI, SENTINEL, added, conditions, notes
 from tests.families.edited import TESTS, example, fixture
+from tests.families.health_outputs import service
 
 REDIS = added(SENTINEL, "appendonly yes", "redis.conf")
+CITUS = ["0|a|Leader|running|1", "0|b|Replica|streaming|1"]
 SECRET = "swordfish"
 STATUS_OF_3_6 = "".join(
     f"http://192.0.2.{n}:2379, {n:016x}, 3.6.4, 3.6.0, 20 kB, 16 kB, 20%, 2.1 GB, "
@@ -315,3 +318,44 @@ def test_a_status_beside_one_of_two_deployments_is_not_ignored(folder, name, tex
     files = {"redis/compose.yaml": redis, name: text}
     path = folder(fixture("deployments/minimal-etcd-image").files() | files)
     assert [found.path for found in Scan(path).clusters if not found.loaded] == [path / name]
+
+
+SYNCED = "MASTER <-> REPLICA sync: Finished with success. Ready to accept connections"
+
+
+@pytest.mark.parametrize(
+    ("status", "expected"),
+    [
+        ('Ready to accept connections"', ""),
+        (f'{SYNCED} in read-write mode."', ""),
+        (f"{SYNCED[:60]}>", ""),
+        (
+            'Ready to accept connections in read-only mode. Waiting for MASTER <-> REPLICA sync"',
+            "waits for its first sync",
+        ),
+        ("Ready to accept connections in read->", "does not know"),
+        ('Ready, but not really"', "does not know"),
+    ],
+)
+def test_the_status_text_of_a_unit_counts_to_its_end(load, status, expected):
+    unit = f"$ systemctl status redis\n{service('redis').splitlines()[0]}\n"
+    unit += f'Active: active (running) since Monday\nStatus: "{status}\n'
+    found = warnings(load(REDIS | {"unit.txt": unit}))
+    assert [expected in warning for warning in found] == ([True] if expected else [])
+
+
+@pytest.mark.parametrize(
+    ("rows", "state"),
+    [
+        (["|a|Standby Leader|in archive recovery|3", "|b|Replica|streaming|3"], "no-fault-shown"),
+        (["|a|Standby Leader|streaming|3", "|b|Replica|in archive recovery|3"], "degraded"),
+        ([*CITUS, "1|c|Leader|running|2", "1|d|Replica|streaming|2"], "no-fault-shown"),
+        ([*CITUS, "1|c|Leader|running|2", "1|d|Replica|streaming|1"], "degraded"),
+        ([*CITUS, "1|c|Replica|running|2"], "down"),
+    ],
+)
+def test_a_standby_cluster_and_each_citus_group_have_their_own_leader(tmp_path, rows, state):
+    titles = ("Group", "Member", "Role", "State", "TL")
+    members = [dict(zip(titles, row.split("|"), strict=True), Cluster="c", Host="") for row in rows]
+    (file := tmp_path / "list.json").write_text(json.dumps(members), encoding="utf-8")
+    assert snapshot_of([file]).state == state

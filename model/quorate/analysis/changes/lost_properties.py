@@ -40,6 +40,10 @@ RESULTS: Mapping[Before, Sequence[Mark]] = {
 # fmt: on
 
 
+def tabled_mark(before: Before, after: After) -> Mark:
+    return RESULTS[before][get_args(After).index(after)]
+
+
 @dataclass(frozen=True)
 class PropertyChange:
     """The `old` and `new` result of a property.
@@ -68,8 +72,7 @@ class PropertyChange:
 
     @property
     def usual_mark(self) -> Mark:
-        column = get_args(After).index(_standing_after(self.new))
-        return RESULTS[_standing_before(self.old)][column]
+        return tabled_mark(_standing_before(self.old), _standing_after(self.new))
 
     @property
     def mark(self) -> Mark:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from quorate.analysis.changes.lost_properties import After, Before, tabled_mark
 from quorate.analysis.changes.revision import Revision, renamings
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.results import Mark
@@ -11,6 +12,13 @@ from quorate.errors import Place
 from quorate.report.comparison import Regression
 
 NOTABLE_GROWTH = 1.5
+
+_STANDINGS: Mapping[Mark, tuple[Before, After]] = {
+    Mark.PASS: ("met", "holds"),
+    Mark.UNKNOWN: ("unknown", "unknown"),
+    Mark.FAIL: ("fails", "fails"),
+}
+"""An objective's row and column in the table of properties."""
 
 
 def takeover_regressions(
@@ -31,10 +39,10 @@ def takeover_regressions(
 
 
 def _lost_objectives(before: Revision, after: Revision) -> Iterator[Regression]:
-    earlier = {result.id: result.mark for result in before.estimate.results}
+    earlier = {result.id: _STANDINGS[result.mark][0] for result in before.estimate.results}
     for result in after.estimate.results:
-        if result.mark.rank < earlier.get(result.id, Mark.PASS).rank:
-            mark = Mark.FAIL if earlier.get(result.id) is Mark.PASS else Mark.WARNING
+        mark = tabled_mark(earlier.get(result.id, "absent"), _STANDINGS[result.mark][1])
+        if mark is not Mark.PASS:
             yield Regression(mark, result.id, result.id, result.text, result.place)
     old, new = before.estimate.objectives, after.estimate.objectives
     is_relaxed = {

@@ -1,11 +1,12 @@
-"""Recognises an input that has only saved statuses, and asks their family what they show.
+"""Recognises saved statuses, and asks their family what they show without a configuration.
 
-Only a command's own arguments come here, so a search never takes such a file for a cluster.
+A search does not come here, so it never takes such a file for a cluster.
 """
 
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from importlib import import_module
 from itertools import islice
@@ -13,10 +14,10 @@ from pathlib import Path
 
 from quorate.checker.files import exported_text, is_standard_input, read_bytes, shown
 from quorate.checker.snapshot import Snapshot, combined
-from quorate.errors import Place
-from quorate.families import BUILT_IN
+from quorate.errors import InputError, Place
+from quorate.families import BUILT_IN, BUILT_ON
 from quorate.families.corosync.recognition import is_conf, is_status
-from quorate.families.deployment.recognition import STATUS_PAGES, all_below
+from quorate.families.deployment.recognition import MOST_FILES, STATUS_PAGES, all_below
 from quorate.families.deployment.relevance import TRIVIAL_COMMAND, is_document
 from quorate.families.etcd.recognition import EtcdFiles
 from quorate.families.kit.health.recognition import form_of_command, may_be_output
@@ -27,6 +28,7 @@ from quorate.families.patroni.recognition import PatroniFiles
 from quorate.families.sentinel.recognition import SentinelFiles
 
 _MOST_FILES, _MOST_OUTPUTS = 50, 200
+_DATABASES = EtcdFiles(), SentinelFiles(), PatroniFiles()
 _PROGRAMS = r"(?:pcs|crm|crm_mon|pvecm|ha-manager|ceph|corosync-[\w-]+tool)"
 _COMMANDS = re.compile(rf"(?:{_PROGRAMS}|cat|systemctl|\w+ctl|\w+-cli)(?: |$)")
 _BARE_COMMAND = re.compile(rf"(?m)^(?=(?:sudo )?{_PROGRAMS}(?: status| nodes| -|\r?$))")
@@ -45,7 +47,7 @@ def snapshot_in(paths: Sequence[Path], *, is_refused: bool) -> Snapshot | None:
 
     `is_refused` tells whether the families failed to read them. Raises `InputError`.
     """
-    files = [*islice((file for path in paths for file in _files_in(path)), _MOST_FILES + 1)]
+    files = [*islice((file for path in paths for file in files_in(path)), _MOST_FILES + 1)]
     if not files or files[_MOST_FILES:] or not all(map(_may_be_status, files)):
         return None
     texts = {shown(file): exported_text(read_bytes(file), shown(file)) for file in files}
@@ -54,7 +56,7 @@ def snapshot_in(paths: Sequence[Path], *, is_refused: bool) -> Snapshot | None:
     outputs = {source: _outputs(text) for source, text in texts.items()}
     if any(own[_MOST_OUTPUTS:] for own in outputs.values()):
         return None
-    for database in (EtcdFiles(), SentinelFiles(), PatroniFiles()):
+    for database in _DATABASES:
         # Patroni's recogniser knows the kinds of etcd too.
         recogniser = PatroniFiles() if database.product == "etcd" else database
         kinds = [{recogniser.kind_of(one.text) for one in own} - {""} for own in outputs.values()]
@@ -69,7 +71,26 @@ def snapshot_in(paths: Sequence[Path], *, is_refused: bool) -> Snapshot | None:
     return _ask("windows", text, source)
 
 
-def _files_in(path: Path) -> Iterator[Path]:
+def snapshot_among(paths: Sequence[Path], family: str) -> Snapshot | None:
+    """Return what the statuses among the files of a cluster show, ignoring all other text."""
+    database = next((own for own in _DATABASES if own.product == family), None)
+    if not database and "corosync" not in {family, BUILT_ON.get(family)}:
+        return None
+    files = [file for path in paths for file in files_in(path) if _may_be_status(file)]
+    statuses, parts = list[Path](), list[Snapshot]()
+    for file in files[:MOST_FILES]:
+        with suppress(InputError):
+            outputs = _outputs(exported_text(read_bytes(file), shown(file)))
+            if not database:
+                parts += filter(None, (_linux_part(output, shown(file)) for output in outputs))
+            elif any(database.is_status(output.text) for output in outputs):
+                statuses.append(file)
+    with suppress(InputError):
+        return _ask(family, statuses) if statuses else _joined(parts)
+    return None
+
+
+def files_in(path: Path) -> Iterator[Path]:
     if not os.path.isdir(path):
         return iter([path])
     return (file for file in all_below(path) if file.name in STATUS_PAGES or not is_document(file))
@@ -112,13 +133,17 @@ def _linux_snapshot(outputs: Mapping[str, Sequence[Output]]) -> Snapshot | None:
                 unread.append(Place(source, output.line))
             elif not TRIVIAL_COMMAND.match(output.command):
                 return None
+    if snapshot := _joined(parts):
+        snapshot.add_unread(unread)
+    return snapshot
+
+
+def _joined(parts: Sequence[Snapshot]) -> Snapshot | None:
     members = [part for part in parts if part.family]
     if not members:
         return None
     first = min(members, key=lambda part: (part.product == "Ceph", [*BUILT_IN].index(part.family)))
-    snapshot = combined(sorted(parts, key=lambda part: part is not first))
-    snapshot.add_unread(unread)
-    return snapshot
+    return combined(sorted(parts, key=lambda part: part is not first))
 
 
 def _linux_part(output: Output, source: str) -> Snapshot | None:

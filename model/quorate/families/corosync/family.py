@@ -226,6 +226,14 @@ class Corosync(CorosyncFiles, QuorumFamily[Cluster]):
             return self.why_partial_is_unknown(config, claim.name)
         return quorum.why_unknown(config, claim)
 
+    def remedies(self, config: Cluster, claims: Sequence[Claim]) -> Iterable[str]:
+        if config.is_two_node and any(claim.name == "no-split-brain" for claim in claims):
+            yield (
+                "To check the fencing, add the CIB: run the script from quorate export-script "
+                "pacemaker, and check its folder."
+            )
+        yield from super().remedies(config, claims)
+
     def places(self, config: Cluster, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return [quorum.place_of(config, claim) for claim in claims]
 

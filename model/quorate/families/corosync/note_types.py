@@ -175,6 +175,11 @@ NOTES = {
         _REPAIR,
         is_present_state=True,
     ),
+    "ceph-housekeeping": NoteType(
+        "Ceph reports only warnings about housekeeping, such as a recent crash or a late scrub.",
+        NoEffect("these warnings affect neither the copies of the data nor a failover"),
+        "Follow the advice of `ceph health detail`.",
+    ),
     "unused-not-ready": NoteType(
         "A status does not show that Ceph is healthy, but no HA guest uses Ceph.",
         NoEffect("no property depends on storage that no HA guest uses"),

@@ -97,6 +97,11 @@ class Doubts:
         """Leave the `claims` unknown because the files may show only a part of the cluster."""
         self.unknown(claims, place, reason, cause="incomplete-input")
 
+    def repeated_address(self, setting: str, place: Place) -> None:
+        """Report a line with which a process announces the address and port of another."""
+        reason = f"another member has the same {setting}, so the two count as one host"
+        self.unknown(ALL, place, f"{reason}; give each member its own host's address")
+
     def condition(self, claims: Claims, what: str, *, is_prescribed: bool = False) -> None:
         self._conditions.append(Condition(readable(what), claims, is_prescribed=is_prescribed))
 

@@ -11,10 +11,17 @@ from quorate.families.kit.health.symptoms import service_states
 _DAEMON = "etcd|patroni|redis|valkey|sentinel|consul|zookeeper|kubelet|docker|k[03]s|rke2|^$"
 """Any other unit may be inactive, as that of PostgreSQL is if Patroni starts the server."""
 _LOGGED = re.compile(r"\S.{0,40}? \d\d:\d\d:\d\d \S++ (?!systemd\[1\]: Start)\S+\[\d++\]:")
+_SYNCED = r"\w++ <-> REPLICA sync: (?:Finished with success|Partial Resynchronization accepted)"
+"""A pager may cut off the rest of this long line."""
+_HEALTHY_TEXT = (
+    r"Ready(?: to accept connections)?|[Rr]unning"
+    rf"|{_SYNCED}(?:\. Ready to accept connections(?: in read-write mode)?)?\.?"
+)
+_NEVER_SYNCED = re.compile(r'Status: ".*Waiting for \w++ <-> REPLICA sync')  # Sentinel's rule R12
 _KNOWN_LINE = re.compile(
     r"(?:Loaded|Drop-In|Active|Invocation|TriggeredBy|Docs|Process|Main PID|IP|IO|Tasks"
     r"|Memory|CPU|CGroup|Hint|Notice): |(?:[^\s#] )?\S+\.(?:service|target)\b|Unit \S++ could not"
-    r'|Status: "(?:Ready|[Rr]unning|\w++ <-> REPLICA sync: (?:Finished with success|Partial))'
+    rf'|Status: "(?:{_HEALTHY_TEXT})"$|Status: "{_SYNCED}.*[>…]$'
     r"|[├└│|`]|https?://\S++$|man:|lines \d|Warning: (?:[Jj]ournal|some journal)"
     r"|# (?:sudo )?systemctl status [^;&]++$|\S.{0,40}? \d\d:\d\d:\d\d \S++ \S+\[\d++\]:"
 )
@@ -39,7 +46,12 @@ def check_units(reading: Reading) -> None:
                     place, f"systemctl does not show {name} as running; check its log"
                 )
         if strange := [offset for offset, line in lines.items() if not _KNOWN_LINE.match(line)]:
-            reading.unknown_status(Place(text.source, strange[0] + 1), "systemctl status")
+            place = Place(text.source, strange[0] + 1)
+            if _NEVER_SYNCED.match(lines[strange[0]]):
+                problem = "a replica still waits for its first sync; check its link to the master"
+                reading.unhealthy(place, problem)
+            else:
+                reading.unknown_status(place, "systemctl status")
         if any(map(_LOGGED.match, lines.values())):
             reading.condition(SURVIVAL, "the log in systemctl status shows no lasting fault")
         for offset, line in lines.items():

@@ -2,8 +2,12 @@
 
 from quorate.checker.family import Quotable
 from quorate.families.kit.quotable import SETTINGS_FILE
+from quorate.families.windows.readers.keys import KEYS
 
-QUOTABLE = SETTINGS_FILE | Quotable(
+_SPELLINGS = (word for key in KEYS for word in (*key.choices, *dict(key.other_words)))
+_CHOICES = Quotable(keywords=" ".join(_SPELLINGS))
+
+_WORDS = Quotable(
     settings="""
     name version quorum mode dynamic votes lower_priority preferred_site campus pool pool_per_site
     storage volumes virtual_disks resiliency fault_domain disks subnet subnets node_links
@@ -35,3 +39,5 @@ QUOTABLE = SETTINGS_FILE | Quotable(
     agent dhcp nodeandcloudmajority
     """,
 )
+
+QUOTABLE = SETTINGS_FILE | _CHOICES | _WORDS

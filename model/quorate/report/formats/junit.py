@@ -75,9 +75,9 @@ def _suite(name: str, report: Report, results: Sequence[Result]) -> ET.Element:
     for gap in (f for f in report.marked(Mark.UNKNOWN) if f.regression and f not in of_clusters):
         case = add_case(str(gap.place), gap.place, 0.0)
         ET.SubElement(case, "error", message=gap.text, type="unlisted").text = details(report, gap)
-    for finding in report.findings if report.is_status_only else ():
+    for finding in filter(None, [report.status_finding]):
         case = add_case("status", finding.place, 0.0)
-        attributes = {"message": report.opening[0], "type": "undecided"}
+        attributes = {"message": (*report.opening, finding.text)[0], "type": "undecided"}
         ET.SubElement(case, "error", attributes).text = details(report, finding)
     is_unusable = report.exit_code == NOT_USABLE and not report.changes
     errors = report.findings if is_unusable else report.defects

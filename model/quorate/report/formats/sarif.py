@@ -108,7 +108,7 @@ def _rules(report: Report) -> Iterator[dict[str, Any]]:
     if report.changes or report.not_checked or any(one.regression for one in report.findings):
         why = "a change must not make a cluster less safe, less available or less checked"
         yield _rule(_CHANGE_RULE, _CHANGE_RULE, why, why)
-    if report.exit_code == NOT_USABLE or report.is_status_only:
+    if report.exit_code == NOT_USABLE or report.status_finding:
         why = "nothing can be checked until the input is readable"
         yield _rule(_INPUT_RULE, _INPUT_RULE, why, why)
 

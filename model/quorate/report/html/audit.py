@@ -116,8 +116,8 @@ class AuditedCluster:
         if self._marked(Mark.FAIL):
             return ClusterStanding.FAILS
         standings = {_standing(claim.outcome) for claim in self.claims}
-        objectives = self.report.get("objectives", ()) if self.report else ()
-        if any(objective["mark"] == Mark.UNKNOWN.value for objective in objectives):
+        # An objective or the present state can be unknown although every claim holds.
+        if any(f["mark"] == Mark.UNKNOWN.value and not f["properties"] for f in self.findings):
             standings.add(ClusterStanding.UNDECIDED)
         return min(standings, key=list(ClusterStanding).index, default=ClusterStanding.HOLDS)
 

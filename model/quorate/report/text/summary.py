@@ -198,7 +198,11 @@ def _verdict_of(reports: Sequence[Report]) -> str:
     noun = "file" if any(specs.are_of_specs(report.results) for report in reports) else "cluster"
     text = f"{mark.name}: {tally(reports)} in {number_of(len(reports), noun)}"
     failing = [str(report.place) for report in reports if report.exit_code]
-    return f"{text}; see {some(failing)}" if failing else text
+    parts = [text, *([f"see {some(failing)}"] if failing else [])]
+    for state in ("down", "degraded"):
+        if places := [str(report.place) for report in reports if report.state == state]:
+            parts.append(f"{some(places)} {'is' if len(places) == 1 else 'are'} {state}")
+    return "; ".join(parts)
 
 
 def verdict_line(reports: Sequence[Report], *, quiet: bool = False, detailed: bool = False) -> str:

@@ -44,6 +44,8 @@ def health_notes(symptoms: Iterable[Symptom], users: Users) -> Iterator[Note]:
         is_unused = symptom.component in _OPTIONAL and users.get(symptom.component) is None
         if symptom.assumption:
             yield Note(NoteKind.ASSUMED, symptom.place, symptom.assumption, id="watchdog-busy")
+        elif symptom.warning:
+            yield Note(NoteKind.WARNING, symptom.place, symptom.warning, id="ceph-housekeeping")
         elif not (symptom.says_absent and is_unused):
             by_component.setdefault(symptom.component, []).append(symptom)
     for component, found in by_component.items():

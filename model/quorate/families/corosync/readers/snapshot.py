@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from quorate.checker.snapshot import Snapshot, clause, line_of
 from quorate.errors import InputError, Place
 from quorate.families.corosync.readers import status as quorum_status
+from quorate.families.kit.health import ceph
+from quorate.families.kit.health.attributes import fault_of
 from quorate.families.kit.health.configured import Configured
 from quorate.families.kit.health.recognition import plain_text
 from quorate.families.kit.health.symptoms import HealthOutput
@@ -29,7 +31,6 @@ _FAULTS = {
     r"node(?:id)?:? ?(\d++): (?:disconnected|.*connected:0)": r"a link to node \1 is down",
     r"status = (?:.*FAULTY|[n23]*+1[n\d]*+$)|LINK: .* enabled mtu": "a link is down",
     r"State: Connect failed|Vote: .*NACK|\w++ \d++ N?A,NV,": "the QDevice withholds its vote",
-    r'(?:health:? |.*"status" ?: ?")?(HEALTH_(?:WARN|ERR))': r"Ceph reports \1",
     r"(?:osd: )?(\d++) osds: (?!\1 )(\d++) up": r"only \2 of \1 OSDs are up",
     r"(?:osd: )?(\d++) osds: [^,\n]*+, (?!\1 )(\d++) in": r"only \2 of \1 OSDs are in",
 }
@@ -44,6 +45,8 @@ _IMPAIRED = {
     r'<resource id="([\w.:-]++)".* failed="true"': "in a failed state",
 }
 """These tables only name a fault. A line that they lack still differs from the healthy form."""
+
+_ATTRIBUTES_OF_NODE = r'<node name="([\w.-]++)">(?:\n<attribute .*)++|([\w.-]++): \S+=.*'
 
 
 def snapshot_of(output: Output, source: str) -> Snapshot:
@@ -85,8 +88,12 @@ def health_snapshot(health: HealthOutput, product: str, family: str) -> Snapshot
     if _matches(_NOT_RUNNING, plain):
         return not_running(snapshot, "corosync")
     for symptom in health.symptoms(Configured()):
+        if symptom.warning:
+            snapshot.facts.append(symptom.warning)
+            continue
         snapshot.outages += _clauses(_OUTAGES, plain)
-        snapshot.faults += _clauses(_FAULTS, plain)
+        snapshot.faults += (*_clauses(_FAULTS, plain), *ceph.reports_in(plain))
+        _add_attributes(snapshot, plain)
         add_faults(snapshot, _MISSING, plain, are_missing=True)
         add_faults(snapshot, _IMPAIRED, plain)
         if not (snapshot.outages or snapshot.faults):
@@ -107,6 +114,14 @@ def health_snapshot(health: HealthOutput, product: str, family: str) -> Snapshot
             return snapshot
     snapshot.omissions.append("this output covers only a part of the cluster's state")
     return snapshot
+
+
+def _add_attributes(snapshot: Snapshot, plain: str) -> None:
+    """Name the faults in the node attributes of crm_mon's XML or of pcs node attribute."""
+    for node in _matches(_ATTRIBUTES_OF_NODE, plain):
+        for name, value in re.findall(r'([#\w.-]++)(?:" value="|=(?!"))([^\s"]*+)', node[0]):
+            if fault := fault_of(name, value):
+                snapshot.add_fault([node[1] or node[2]], fault)
 
 
 def not_running(snapshot: Snapshot, daemon: str) -> Snapshot:

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
 from quorate.families.kit.health import configured
+from quorate.families.kit.health.attributes import faulty_pair
 
 Component: TypeAlias = Literal[
     "corosync", "qdevice", "manager", "sbd", "fencing", "drbd", "hana", "zfs", "ceph", "disks"
@@ -75,6 +76,8 @@ FENCING_SUCCEEDED = (
     r"\w++(?: off| on)? of \S++ (?:(?:by (?:a human|\S++) )?(?:for \S++ )?(?:last )?successful\b"
     r"|.*\(a later attempt (?:from \S++ )?succeeded\)).*"
 )
+_FAULTY_SETTING = faulty_pair("=", r"(?!\S)")
+_FAULTY_XML_ATTRIBUTE = faulty_pair('" value="', '"')
 _CEPH_IS_HEALTHY = (
     r"(?:health:? )?HEALTH_OK(?!\n\(muted)|(?!.*HEALTH_[^O]).*\"status\" ?: ?\"HEALTH_OK\".*"
 )
@@ -287,11 +290,7 @@ FORMS = (
         component="manager",
         shows="that no node attribute keeps resources away",
         command=r"pcs node attribute",
-        lines=(
-            r"Node Attributes:|\S+:(?: (?:(?:standby|maintenance)=(?:off|false|no|0)"
-            r"|#health[\w.-]*+=(?:\d++|green)"
-            r"|pingd=[1-9]\d*+|(?!(?:standby|maintenance|terminate|pingd)=)\w[\w.-]*+=\S*+))++",
-        ),
+        lines=(rf"Node Attributes:|\S+:(?: (?!{_FAULTY_SETTING})(?:\w|#health)[\w.-]*+=\S*+)++",),
         required=".*",
     ),
     HealthyForm(
@@ -319,7 +318,7 @@ FORMS = (
             r"<resource (?=.* failed=\"false\")(?!.* (?:failure_ignored|blocked)=\"true\")"
             r"(?:.* active=\"true\".* managed=\"true\""
             r"|.* target_role=\"[Ss]topped\").*",
-            r"<attribute (?!name=\"pingd\" value=\"0\"|name=\"#health\S* value=\"(?!green|\d)).*",
+            rf"<attribute name=\"(?!{_FAULTY_XML_ATTRIBUTE})[^\"]*+\" value=.*",
             r"<resource_history (?!.* fail-count=\"[^0]).*",
             r"<(?:crm_mon|pacemaker-result|summary|stack|last_update|last_change|cluster_options"
             r"|(?:nodes|resources)(?:_configured)?|clone|group|node_attributes|tickets"

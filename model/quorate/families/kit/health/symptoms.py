@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import PurePath
 
 from quorate.errors import Place
+from quorate.families.kit.health import ceph
 from quorate.families.kit.health.columns import without_columns
 from quorate.families.kit.health.configured import Configured
 from quorate.families.kit.health.forms import (
@@ -60,6 +61,8 @@ class Symptom:
     says_absent: bool = False
     assumption: str = ""
     """What makes the line healthy after all, although the output does not show it."""
+    warning: str = ""
+    """What the output reports, if that needs attention but is no fault."""
 
     @property
     def text(self) -> str:
@@ -102,8 +105,16 @@ class HealthOutput:
         lines = {offset: line for offset, line in lines.items() if not _CAPTION.fullmatch(line)}
         form, lines = self.form, _of_cluster(lines, configured.cluster_name)
         plain = "\n".join(lines.values())
-        position = _first_difference(form, plain)
         expected = form.shows
+        for report in ceph.reports_in(plain) if form.component == "ceph" else ():
+            # A filter may have removed the line of a fault.
+            plain = plain if self._is_filtered else ceph.without_housekeeping(plain)
+            if ceph.reports_in(plain):
+                expected = f"{expected}, because {report}"
+            else:
+                row = next(row for row, line in lines.items() if "HEALTH_" in line)
+                yield Symptom("ceph", expected, self._place(row), warning=report)
+        position = _first_difference(form, plain)
         if position is None and self._is_filtered and not form.may_be_filtered:
             position, expected = -1, f"{expected}, because a filter may have removed lines"
         if re.fullmatch(form.shows_part, _program(self.output.command)):

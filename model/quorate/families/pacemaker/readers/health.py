@@ -7,6 +7,7 @@ from itertools import product
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
 from quorate.families.corosync.readers.health import Users
+from quorate.families.kit.health.attributes import REPLICATION
 from quorate.families.kit.health.configured import Configured
 from quorate.families.kit.health.forms import Component
 from quorate.families.kit.health.symptoms import not_shown
@@ -24,11 +25,6 @@ _AGENTS: dict[Component, tuple[str, ...]] = {
     "drbd": ("drbd", "drbd.sh", "drbddisk"),
     "hana": HANA_AGENTS,
 }
-REPLICATION = {
-    r"hana_\w+_(?:sync_state|site_srHook_.+|site_srPoll_.+|glob_srHook)": "PRIM|SOK",
-    r".+-data-status": r"LATEST|STREAMING\|\w+",
-}
-"""The attributes in which agents record the state of replication, with their healthy values."""
 
 
 def cluster_health(cib: Cib, status: Status | None) -> Iterator[Note]:

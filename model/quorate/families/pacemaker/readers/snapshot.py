@@ -4,9 +4,9 @@ import re
 
 from quorate.checker.snapshot import Snapshot, clause, line_of
 from quorate.families.corosync.readers.snapshot import NO_QUORUM, add_faults, not_running
+from quorate.families.kit.health.attributes import fault_of
 from quorate.families.kit.health.recognition import plain_text
 from quorate.families.kit.terminal import Output
-from quorate.families.pacemaker.readers.health import REPLICATION
 from quorate.families.pacemaker.readers.status import Status, parse_status
 from quorate.families.pacemaker.recognition import NOT_RUNNING
 from quorate.text import written
@@ -77,19 +77,12 @@ def _add_nodes(snapshot: Snapshot, status: Status) -> None:
     for node, state in status.states.items():
         for pair in state.all("transient_attributes", "instance_attributes", "nvpair"):
             name, value = pair.get("name"), pair.get("value")
-            if name in {"standby", "maintenance"} and value == "on":
-                snapshot.add_fault([node], f"in {name}")
+            if fault := fault_of(name, value):
+                snapshot.add_fault([node], fault)
             elif name.startswith("fail-count-") and value != "0":
                 snapshot.faults.append(f"a resource has a fail count on {written(node)}")
-            elif (name, value) == ("pingd", "0"):
-                snapshot.add_fault([node], "cut off from its ping targets")
-            elif name.startswith("#health") and not re.fullmatch(r"green|\d++", value):
-                snapshot.add_fault([node], "reporting bad node health")
             elif name.startswith("master-") and value.startswith("-"):
                 snapshot.doubts.append(f"{written(node)} has a negative promotion score")
-            for pattern, healthy in REPLICATION.items():
-                if re.fullmatch(pattern, name) and not re.fullmatch(healthy, value):
-                    snapshot.add_fault([node], "not in sync")
 
 
 def _add_services(snapshot: Snapshot, status: Status, *, lists_all: bool) -> None:

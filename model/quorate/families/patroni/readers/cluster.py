@@ -238,6 +238,16 @@ def _with_watchdogs(reading: Reading, cluster: PatroniCluster) -> PatroniCluster
     return replace(cluster, members=tuple(members))
 
 
+def _copied_address(setup: Setup, neighbours: Sequence[Setup]) -> tuple[str, Place] | None:
+    """Return the setting and the line with which a member advertises another member's endpoint."""
+    for key in ("restapi.connect_address", "postgresql.connect_address"):
+        own = setup.settings[key]
+        others = (other.settings[key].text for other in neighbours if other is not setup)
+        if own.is_literal and remote([own.text]) and own.text in others:
+            return key, own.place
+    return None
+
+
 def _have_own_ports(setups: Sequence[Setup]) -> bool:
     return len({port_of(setup.endpoint) or "5432" for setup in setups}) == len(setups)
 
@@ -259,7 +269,9 @@ def _nodes(
         if setup is there[0]:
             continue
         is_certain = reading.assembly.is_local or all(s.process.addresses for s in there)
-        if not (is_certain and _have_own_ports(there)):
+        if copied := _copied_address(setup, there):
+            reading.repeated_address(*copied)
+        elif not (is_certain and _have_own_ports(there)):
             reason = (
                 f"several PostgreSQL instances seem to run on {named([host])}; give each its own "
                 "address or port in postgresql.connect_address"

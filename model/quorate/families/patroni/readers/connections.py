@@ -294,16 +294,32 @@ def _check_own_login(reading: Reading, server: Server) -> None:
     if rules and is_given and _admits(rules, server, server, "superuser", addresses) is False:
         reason = f"pg_hba on {server.name} does not admit Patroni's own connection"
         login = server.own["postgresql.authentication.superuser"]
-        is_certain = _always_refuses(
-            rules, _connection(server, server, "superuser", addresses), login
-        )
+        connection = _connection(server, server, "superuser", addresses)
+        if _lacks_only_password(rules, connection):
+            _report_missing_password(reading, server, "superuser")
+            return
         reading.obstacle(
             rules[0].place,
             reason,
             "add a rule for the superuser",
             id="cannot-connect",
-            is_certain=is_certain,
+            is_certain=_always_refuses(rules, connection, login),
         )
+
+
+def _lacks_only_password(rules: Sequence[Value], connection: Connection) -> bool:
+    with_password = replace(connection, has_password=True)
+    is_admitted = admits([rule.text for rule in rules], with_password)
+    return not connection.has_password and is_admitted is not False
+
+
+def _report_missing_password(reading: Reading, client: Server, role: str) -> None:
+    reason = (
+        f"pg_hba asks for the {role} password, which the files lack; set "
+        f"postgresql.authentication.{role}.password, or PATRONI_{role.upper()}_PASSWORD in a file "
+        "beside patroni.yml (a placeholder is enough)"
+    )
+    reading.unknown(SURVIVAL, client.own["postgresql.authentication"].place, reason)
 
 
 def _check_replication(reading: Reading, server: Server, client: Server, *, has_run: bool) -> None:
@@ -321,6 +337,9 @@ def _check_replication(reading: Reading, server: Server, client: Server, *, has_
             reason = f"pg_hba does not let {client.name} replicate from this member"
             remedy = "add a replication rule for its address and user"
             reading.defect(rules[0].place, reason, remedy, id="cannot-connect")
+            return
+        if _lacks_only_password(rules, connection):
+            _report_missing_password(reading, client, REPLICATION)
             return
         reason = (
             f"the pg_hba, ssl and login settings do not let {client.name} replicate from "

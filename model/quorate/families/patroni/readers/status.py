@@ -23,6 +23,7 @@ from quorate.families.patroni.readers.setups import parsed
 from quorate.families.patroni.settings import LOCAL
 
 _ROLES = {"Leader", "Standby Leader", "Sync Standby", "Quorum Standby", "Replica", ""}
+_FED_FROM_ARCHIVE = ("Standby Leader", "in archive recovery")
 _LAGS = ("Lag in MB", "Receive Lag")
 _NUMBER, _POSITION = "[0-9]{1,12}", "[0-9A-F]+/[0-9A-F]+"
 _HEALTHY_CELLS = {
@@ -55,6 +56,7 @@ class Row:
     lag: int
     tags: Value
     place: Place
+    citus_group: str = ""
 
     @property
     def is_standby(self) -> bool:
@@ -80,7 +82,7 @@ def read_status(reading: Reading, file: Text, *, is_for_model: bool = True) -> S
     check_units(reading)
     rows, scopes = [], set(re.findall(r"[Cc]luster: (\S+)", file.text))
     entries = [*_entries(file)]
-    timelines = {row["TL"].text for row in entries if row["Role"].text == "Leader"}
+    of_leaders = {(r["Group"].text, r["TL"].text) for r in entries if r["Role"].text == "Leader"}
     # Older versions call a replica that streams running too.
     tells_streaming = any(row["Receive LSN"] or row["State"].text == "streaming" for row in entries)
     for row in entries:
@@ -89,19 +91,21 @@ def read_status(reading: Reading, file: Text, *, is_for_model: bool = True) -> S
                 "this is not a complete row of patronictl list; save the output again", row.place
             )
         scopes |= {row["Cluster"].text} - {""}
+        # Each Citus group has its own leader and its own timeline.
+        timelines = {timeline for group, timeline in of_leaders if group == row["Group"].text}
         lags = [int(row[key].text) for key in _LAGS if re.fullmatch(_NUMBER, row[key].text)]
         is_stuck = timelines - {row["TL"].text} or any(row[key].text == "unknown" for key in _LAGS)
         is_stuck = is_stuck or (tells_streaming and "Leader" not in row["Role"].text)
         streams = row["State"].text == "streaming" and row["Role"].text != "Leader"
-        runs = streams or (row["State"].text == "running" and not is_stuck)
+        restores = (row["Role"].text, row["State"].text) == _FED_FROM_ARCHIVE
+        runs = streams or restores or (row["State"].text == "running" and not is_stuck)
         runs &= not any(_is_later(row["TL"].text, own) for own in timelines)
         name, address, role = (row[key].text for key in ("Member", "Host", "Role"))
         name = name.strip().removeprefix("+ ")  # As patronictl topology prints it.
         if runs:
             _check_row(reading, name, row, [*timelines])
-        rows.append(
-            Row(name, address, role, runs, min(lags, default=0), _tags(row["Tags"]), row.place)
-        )
+        lag, tags = min(lags, default=0), _tags(row["Tags"])
+        rows.append(Row(name, address, role, runs, lag, tags, row.place, row["Group"].text))
     leaders = [row for row in rows if row.role == "Leader"]
     is_unusable = is_for_model and (not rows or leaders[1:])
     if is_unusable or len(scopes) > 1 or len({row.name for row in rows}) < len(rows):

@@ -217,7 +217,10 @@ class _Group:
             own = self._id(setup)
             is_loose = setup.home == TOP and setups[1:] and not self._endpoint(own).address
             first = found.setdefault(own, setup)
-            if first is not setup and remote(setup.bound) and not setup.instance:
+            if first is not setup and (copy := self._with_copied_address()):
+                setting = "sentinel announce-ip" if copy.is_sentinel else "replica-announce-ip"
+                self.reading.repeated_address(setting, copy.announced("ip").place)
+            elif first is not setup and remote(setup.bound) and not setup.instance:
                 if first.essence != setup.essence or not TOP != first.home == setup.home:
                     reason = "two files have the same address and port"
                     remedy = self._narrower(first, setup) or "keep the one in use, or correct bind"
@@ -227,6 +230,16 @@ class _Group:
                 remedy = self._narrower(first, setup) or SUBFOLDERS
                 self.reading.missing(ALL, setup.place, f"{reason}; {remedy}")
         return found
+
+    def _with_copied_address(self) -> Setup | None:
+        """Return a process that announces the endpoint of one in another host's subfolder."""
+        homes: dict[tuple[str, int], str] = {}
+        for setup in (*self.sentinels, *self.servers):
+            address = setup.announced("ip").text
+            is_on_host = remote([address]) and setup.home != TOP and not setup.instance
+            if is_on_host and homes.setdefault((address, setup.port), setup.home) != setup.home:
+                return setup
+        return None
 
     def _narrower(self, *conflicting: Setup) -> str:
         """Suggest the subfolder that has the cluster, if a conflicting file lies outside it."""

@@ -2,6 +2,7 @@
 
 from quorate.checker.snapshot import Snapshot, clause
 from quorate.errors import Place
+from quorate.families.windows.readers.exports.current_state import QUARANTINED, is_quarantined
 from quorate.families.windows.readers.exports.kinds import Kind
 from quorate.families.windows.readers.exports.reading import content_of
 
@@ -17,9 +18,9 @@ def snapshot_of(text: str, source: str) -> Snapshot | None:
     names: dict[str, list[str]] = {}
     for node in nodes:
         word = (node.text("State") or "").lower()
-        state = _STATES.get(word, word)
+        state = QUARANTINED if is_quarantined(node) else _STATES.get(word, word)
         is_normal = node.text("StatusInformation") in {None, "Normal", "0"}
-        is_known = state in {"down", "paused", "joining", "isolated", "quarantined"}
+        is_known = state in {"down", "paused", "joining", "isolated", QUARANTINED}
         if (name := node.text("Name", "NodeName")) and (is_known or (state == "up" and is_normal)):
             names.setdefault(state, []).append(name)
         else:

@@ -13,6 +13,7 @@ from quorate.families.windows.readers.checked import Table
 from quorate.families.windows.readers.exports.draft import Draft
 from quorate.families.windows.readers.exports.health import Healthy, unhealthy_property
 from quorate.families.windows.readers.exports.networks import State, spare_addresses, state_of
+from quorate.families.windows.readers.exports.records import Record
 from quorate.families.windows.readers.exports.vendor import (
     Export,
     ExportedGroup,
@@ -21,6 +22,10 @@ from quorate.families.windows.readers.exports.vendor import (
     GroupType,
 )
 from quorate.families.windows.readers.remarks import first_few, quoted
+
+QUARANTINED = (
+    "quarantined, for two hours by default or until you run Start-ClusterNode -ClearQuarantine"
+)
 
 _STOPPED = (State.FAILED, State.OFFLINE)
 _NOT_ONLINE = (*_STOPPED, State.PARTIAL, State.OTHER)
@@ -50,7 +55,9 @@ def _nodes(export: Export, draft: Draft) -> None:
     """Note the nodes that are not up, grouped by their state in `Get-ClusterNode`."""
     by_state: dict[str, list[ExportedNode]] = {}
     for node in export.nodes:
-        if node.state not in {None, "Up"}:
+        if is_quarantined(node.record):
+            by_state.setdefault(QUARANTINED, []).append(node)
+        elif node.state not in {None, "Up"}:
             state = "in an unknown state" if node.state == "Unknown" else str(node.state).casefold()
             by_state.setdefault(state, []).append(node)
         elif name := unhealthy_property(node.record, _OF_NODES):
@@ -185,12 +192,11 @@ _IS_MEMBER = {
 }
 
 
-def _is_quarantined(node: ExportedNode) -> bool:
+def is_quarantined(node: Record) -> bool:
     """Read the status flags, which are names or a number (wsfc.md 3.5)."""
-    status = (node.record.uncut("StatusInformation", "Status") or "").casefold()
-    return "quarantined" in f"{status} {node.state}".casefold() or status in {
-        str(flags | 2) for flags in range(64)
-    }
+    status = node.uncut("StatusInformation", "Status") or ""
+    is_named = "quarantined" in f"{status} {node.uncut('State')}".casefold()
+    return is_named or status in {str(flags | 2) for flags in range(64)}
 
 
 def snapshot(export: Export, cluster: Cluster) -> Snapshot | None:
@@ -208,7 +214,7 @@ def snapshot(export: Export, cluster: Cluster) -> Snapshot | None:
         members=frozenset(name for name in states if _IS_MEMBER[states[name]]),
         joining=frozenset(name for name in states if states[name] == "joining"),
         paused=frozenset(name for name in states if states[name] == "paused"),
-        quarantined=frozenset(node.name for node in export.nodes if _is_quarantined(node)),
+        quarantined=frozenset(node.name for node in export.nodes if is_quarantined(node.record)),
         weights=tuple((name, bool(weight)) for name, weight in weights if weight is not None),
         witness_votes=None if of_witness is None else bool(of_witness),
         witness_works=None if state is None else state is State.ONLINE,

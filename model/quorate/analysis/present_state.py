@@ -1,0 +1,62 @@
+"""Finds out what the saved statuses among a cluster's files say about its present state."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from quorate.analysis.discovery.loading import AnyPath
+from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.family import Loaded
+from quorate.checker.snapshot import Snapshot
+from quorate.errors import STANDARD_INPUT, InputError
+
+_NO_STATUS = {".py", ".vmt", ".toml", ".conf"}
+_MISSING_MEMBER = {"node-down", "members-down", "witness-offline"}
+"""These notes also come from exports, such as a CIB, in which the state is not a saved status."""
+
+
+def snapshot_of(paths: Sequence[AnyPath], *, is_refused: bool = False) -> Snapshot | None:
+    """Return what the paths show about a cluster's state, if they have only readable statuses."""
+    files = [*map(Path, paths)]
+    if any(file.suffix in _NO_STATUS for file in files):
+        return None
+    # Checking a spec must not import the cluster families.
+    from quorate.analysis.discovery.lone_status import snapshot_in  # noqa: PLC0415
+
+    with suppress(InputError):
+        return snapshot_in(files, is_refused=is_refused)
+    return None
+
+
+def with_snapshot(loaded: Loaded[Any]) -> Loaded[Any]:
+    """Add the state of an input that consists only of statuses."""
+    return replace(loaded, snapshot=loaded.snapshot or snapshot_of(_paths(loaded)))
+
+
+def with_state(loaded: Loaded[Any]) -> Loaded[Any]:
+    """Add the state that the verdict has to name, with or without a configuration."""
+    if loaded.family is CLAIM_FILES:
+        return loaded
+    loaded = with_snapshot(loaded)
+    shown = loaded.snapshot or _beside_configuration(loaded)
+    is_well = shown.state in {"healthy", "no-fault-shown"}
+    return loaded if is_well else replace(loaded, trouble=shown)
+
+
+def _paths(loaded: Loaded[Any]) -> list[Path]:
+    source = "-" if loaded.source == STANDARD_INPUT else loaded.source
+    return [*map(Path, (source, *loaded.others))]
+
+
+def _beside_configuration(loaded: Loaded[Any]) -> Snapshot:
+    """Return the outages and the faults. The reader's own notes settle the doubts."""
+    family, paths = loaded.family.name, sorted(loaded.files_read) or _paths(loaded)
+    faults = [note.text for note in loaded.notes if note.id in _MISSING_MEMBER]
+    if candidates := [path for path in paths if path.suffix not in _NO_STATUS]:
+        from quorate.analysis.discovery.lone_status import snapshot_among  # noqa: PLC0415
+
+        if shown := snapshot_among(candidates, family):
+            return Snapshot(shown.product, family, shown.outages, shown.faults or faults)
+    return Snapshot(family, family, faults=faults)

@@ -1,0 +1,98 @@
+"""What a status shows reaches the verdict, the last line and every format."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+from tests.cli.running import quorate
+from tests.families import health_outputs
+from tests.families.edited import Input, example, file
+from tests.families.lone_statuses import PCS, session
+from tests.families.note_cases import STATUS as VOTES
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
+pytest_plugins = ["pytester"]
+
+STOPPED = re.sub(r"Started .|\w+omoted", "Stopped", PCS.pasted)
+PACEMAKER = Input(lambda: health_outputs.FAMILIES["pacemaker"])
+ONE_PROOF = ("--property", "no-split-brain")
+
+
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def checked(files, *options):
+    run = quorate("check", files.save(Path("in")), *options)
+    return run.returncode, run.stdout.splitlines()[-1]
+
+
+@pytest.mark.parametrize(
+    ("status", "code", "ending"),
+    [
+        (PCS.pasted, 0, "condition."),
+        (STOPPED, 3, "; the cluster is down."),
+        (PCS.pasted.replace("Started b", "Stopped"), 3, "; the cluster is degraded."),
+        (PCS.pasted.replace("Started b", "Starting b"), 3, "cluster is unclear."),
+    ],
+    ids=["healthy", "down", "degraded", "unclear"],
+)
+def test_votes_pass_only_beside_a_status_without_a_fault(status, code, ending):
+    exit_code, last_line = checked(file("a.txt", VOTES).add("b.txt", status))
+    assert exit_code == code
+    assert ending in last_line
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        example("corosync-three-nodes.conf").add("s.txt", VOTES.replace("Yes", "No")),
+        example("etcd-three-zones").add("s.txt", session("etcd-3.4-nospace")).without("member-*"),
+    ],
+    ids=["corosync", "etcd"],
+)
+def test_a_cluster_that_is_down_never_passes(files):
+    exit_code, last_line = checked(files, *ONE_PROOF)
+    assert exit_code == 3
+    assert last_line.startswith("UNKNOWN")
+    assert "; the cluster is down" in last_line
+
+
+def test_a_degraded_cluster_may_pass_but_its_state_is_named():
+    nodes = "PS C:\\> Get-ClusterNode | ft Name, State, StatusInformation\n\n"
+    nodes += "Name State StatusInformation\n---- ----- -----------------\n"
+    nodes += "A    Up    Normal\nB    Down  Quarantined\nC    Up    Normal\n\n"
+    quorum = "PS C:\\> Get-ClusterQuorum\n\nCluster QuorumResource\n------- --------------\n"
+    for text, code in ((nodes, 3), (f"{nodes}{quorum}HVC     File Share Witness\n", 0)):
+        run = quorate("check", file("s.txt", text).save(Path("in")), "--json")
+        [cluster] = json.loads(run.stdout)
+        assert (run.returncode, cluster["report"]["state"]) == (code, "degraded")
+        assert cluster["report"]["tally"].endswith("; the cluster is degraded")
+        assert "Start-ClusterNode -ClearQuarantine" in run.stdout
+
+
+def test_every_format_and_command_names_the_state(pytester):
+    folder = file("a.txt", f"{VOTES}\n{STOPPED}").save(pytester.path / "in").parent
+    formats = ("junit", "sarif", "markdown")
+    run = quorate("check", folder, *(f"--{name}={name}" for name in formats))
+    assert run.returncode == 3
+    assert all("cluster is down" in Path(name).read_text(encoding="utf-8") for name in formats)
+    assert 'errors="1"' in Path("junit").read_text(encoding="utf-8")
+    assert quorate("audit", folder, "-o", "audit").returncode == 3
+    assert pytester.runpytest_inprocess(folder / "a.txt").ret == pytest.ExitCode.TESTS_FAILED
+
+    example("corosync-three-nodes.conf").save(folder.parent / "other")
+    run = quorate("check", folder, folder.parent / "other")
+    assert run.returncode == 3
+    assert re.search(r"; \S+ is down\.", run.stdout.splitlines()[-1])
+
+
+@pytest.mark.parametrize(
+    ("directive", "code"), [("", 0), ("unheard-of yes", 3)], ids=["refuted", "undecided"]
+)
+def test_the_only_property_that_was_asked_for_needs_an_answer(directive, code):
+    files = example("sentinel-three-hosts").add("*/redis.conf", directive)
+    assert checked(files, "--property", "no-lost-write")[0] == code
