@@ -65,10 +65,10 @@ def worse_cells(
     cells = (before.design.faults | before.design.totals).items()
     old_cells = {with_new_names(title, renamed): cell for title, cell in cells} | dict(cells)
     reported = {row_title(after.impacts[one.title]) for one in found if one.title in after.impacts}
-    begins_to_fail = after.checked.report.mark is Mark.FAIL is not before.checked.report.mark
+    failed, fails = (side.checked.report.mark is Mark.FAIL for side in (before, after))
     if any(one.mark is Mark.FAIL for one in found):
         reported.update(after.design.totals)
-    elif begins_to_fail:
+    elif fails and not failed:
         reported.add(REQUIREMENTS)
         failure = after.checked.report.marked(Mark.FAIL)[0]
         text = f"The cluster now fails its requirements. {failure.text}"
