@@ -210,7 +210,7 @@ def test_help_does_not_load_z3():
 @pytest.mark.slow
 def test_check_does_not_load_the_other_commands():
     modules = modules_after("from quorate.cli import main; main(['check', '--help'])")
-    names = ("", ".check", ".inputs", ".discovery", ".discovery.loading")
+    names = ("", ".check", ".inputs", ".present_state", ".discovery", ".discovery.loading")
     loaded = {f"quorate.analysis{name}" for name in names}
     assert within("quorate.analysis", modules) == loaded
 

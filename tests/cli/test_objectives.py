@@ -4,7 +4,6 @@ import json
 import re
 import shutil
 import xml.etree.ElementTree as ET
-from itertools import product
 
 import pytest
 
@@ -122,7 +121,7 @@ def test_only_an_accepted_outage_is_excused(cluster):
         (("takeover = 46", 40), ("takeover = 47", 41), {Mark.WARNING}),
         (("takeover = 46", 40), ("", 40), {Mark.WARNING}),
         (("takeover = 46", 50), ("takeover = 46", 40), set()),
-        (("", 50), ("takeover = 46", 50), {Mark.WARNING, Mark.FAIL}),
+        (("", 50), ("takeover = 46", 50), {Mark.WARNING}),
     ],
 )
 def test_compare_reports_longer_waits_and_lost_objectives(cluster, before, after, marks):
@@ -131,24 +130,25 @@ def test_compare_reports_longer_waits_and_lost_objectives(cluster, before, after
 
 
 @pytest.mark.usefixtures("without_fixes")
-def test_compare_does_not_pass_if_its_table_shows_the_requirements_begin_to_fail(tmp_path):
+@pytest.mark.parametrize(
+    ("requirement", "change", "earlier"),
+    [
+        ('[objectives]\ntakeover = "45s"', ("version: 2", "version: 2\ntoken: 300000"), "UNKNOWN"),
+        ('[objectives]\nride_out = "3s"', ("version: 2", "version: 2\ntoken: 1000"), "PASS"),
+        ("[survives]\ncrash = 1", ("nodeid: 1", "nodeid: 1\nquorum_votes: 3"), "PASS"),
+    ],
+)
+def test_compare_fails_if_the_same_requirements_begin_to_fail(
+    tmp_path, requirement, change, earlier
+):
     conf = EXAMPLES["corosync-three-nodes.conf"].read_text()
-    designs = [
-        (conf, "[survives]\ncrash = 1"),
-        (conf, '[objectives]\ntakeover = "45s"'),
-        (conf.replace("version: 2", "version: 2\ntoken: 300000"), '[objectives]\ntakeover = "45s"'),
-        (conf, "[survives]\ncrash = 2"),
-    ]
-    folders = [
-        written(tmp_path / str(number), {"corosync.conf": text, "corosync.with.toml": f"{own}\n"})
-        for number, (text, own) in enumerate(designs)
-    ]
-    rows = set()
-    for before, after in product(folders[:2], folders[2:]):
-        run = quorate("compare", before, after)
-        rows.add(re.search(r"Requirements +([A-Z]+).* ([A-Z]{4,})", run.stdout).groups())
-        assert run.returncode == 1
-    assert rows == {("PASS", "FAIL"), ("UNKNOWN", "FAIL")}
+    folders = (
+        written(tmp_path / name, {"corosync.conf": text, "corosync.with.toml": f"{requirement}\n"})
+        for name, text in (("before", conf), ("after", conf.replace(*change)))
+    )
+    run = quorate("compare", *folders)
+    assert re.search(rf"Requirements +{earlier}.* FAIL", run.stdout)
+    assert run.returncode == 1
 
 
 def example(name, folder, file="", old="", new=""):

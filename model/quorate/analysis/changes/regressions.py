@@ -55,24 +55,15 @@ def regressions(before: Revision, after: Revision) -> list[Regression]:
 def worse_cells(
     before: Revision, after: Revision, found: Sequence[Regression]
 ) -> Iterator[Regression]:
-    """Yield a warning for each worse cell in the table of designs, unless it is already `found`.
-
-    Requirements that begin to fail are a regression, whatever the cause.
-    """
+    """Yield a warning for each worse cell in the table of designs, unless it is already `found`."""
     if not (before.layout.nodes and after.layout.nodes):
         return
     renamed = renamings(before, after) or {}
     cells = (before.design.faults | before.design.totals).items()
     old_cells = {with_new_names(title, renamed): cell for title, cell in cells} | dict(cells)
     reported = {row_title(after.impacts[one.title]) for one in found if one.title in after.impacts}
-    failed, fails = (side.checked.report.mark is Mark.FAIL for side in (before, after))
     if any(one.mark is Mark.FAIL for one in found):
         reported.update(after.design.totals)
-    elif fails and not failed:
-        reported.add(REQUIREMENTS)
-        failure = after.checked.report.marked(Mark.FAIL)[0]
-        text = f"The cluster now fails its requirements. {failure.text}"
-        yield Regression(Mark.FAIL, "", REQUIREMENTS, text, failure.place)
     elif found:
         reported.add(REQUIREMENTS)
     for title, new in (after.design.faults | after.design.totals).items():
