@@ -345,7 +345,9 @@ def _with_required_answer(results: list[Result], names: Sequence[str]) -> list[R
     """Without an answer to what was asked for, a check cannot pass, even if that is optional."""
     asked = [result for result in results if result.is_claim and is_called(result.claim, names)]
     undecided = {result.query for result in asked if result.is_undecided}
-    if not names or (len(names) > 1 and len(undecided) < len(asked)):
+    # A spec's property is also tried for sizes that nobody asked for.
+    may_stay_open = len(names) > 1 or are_of_specs(results)
+    if not names or (may_stay_open and len(undecided) < len(asked)):
         return results
     return [as_required(result) if result.query in undecided else result for result in results]
 

@@ -24,7 +24,6 @@ from quorate.checker.settings_files import is_settings_file
 from quorate.checker.snapshot import Snapshot
 from quorate.checker.specs.files import Settings
 from quorate.errors import InputError, Place
-from quorate.families import BUILT_ON
 from quorate.report.coverage import Gap
 from quorate.text import LISTED, abridged, enumerated, written
 
@@ -135,7 +134,7 @@ def read_inputs(
         return sum(_all_of(partial(read_group, *group) for group in groups), Inputs([]))
     except InputError:
         if not (supplement or settings) and (snapshot := snapshot_of(paths, is_refused=True)):
-            if "corosync" in {snapshot.family, BUILT_ON.get(snapshot.family)}:
+            if snapshot.family in {"corosync", "pacemaker", "proxmox"}:
                 # The votes give a model, even if they are in a pipe or beside other statuses.
                 with suppress(InputError):
                     return Inputs([families()["corosync"].read_together([*map(Path, paths)], None)])
