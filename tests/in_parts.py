@@ -7,7 +7,6 @@ takes time in proportion to the terms that z3 holds. Neighbouring files stay in 
 they share most of their models and answers.
 """
 
-import re
 import subprocess
 import sys
 import tempfile
@@ -24,28 +23,15 @@ TESTS = Path(__file__).parent
 FILES_IN_A_PART = 20
 COSTLIEST = 20
 LAST_LINES = 6
-USES_EXAMPLES = re.compile(
-    r'"init"|\bEXAMPLES\b|cluster_examples|architectures\(|/examples\b|"examples"'
-)
 
 
 def parts():
     """Every test file except the oracles, folder by folder. The families have the quickest parts,
-    and come last so that no core waits long for another at the end.
-
-    The files that check the examples of `init` form the first part, so that each is solved once.
-    """
+    and come last so that no core waits long for another at the end."""
     files = [path for path in TESTS.rglob("test_*.py") if TESTS / "oracles" not in path.parents]
     files.sort(key=lambda path: (TESTS / "families" in path.parents, path.parent, path.name))
-    sharing = [path for path in files if shares_examples(path)]
-    others = [path for path in files if path not in sharing]
-    starts = range(0, len(others), FILES_IN_A_PART)
-    return [sharing, *(others[start : start + FILES_IN_A_PART] for start in starts)]
-
-
-def shares_examples(path):
-    text = path.read_text(encoding="utf-8")
-    return "asked_once" in text and bool(USES_EXAMPLES.search(text))
+    starts = range(0, len(files), FILES_IN_A_PART)
+    return [files[start : start + FILES_IN_A_PART] for start in starts]
 
 
 def run_part(files, options):

@@ -4,8 +4,9 @@ from quorate.checker.family import Quotable
 from quorate.families.kit.quotable import SETTINGS_FILE
 from quorate.families.windows.readers.keys import KEYS
 
-_SPELLINGS = (word for key in KEYS for word in (*key.choices, *dict(key.other_words)))
-_CHOICES = Quotable(keywords=" ".join(_SPELLINGS))
+_MAY_INTRODUCE_SECRET = {"key", "script", "user"}
+_SPELLINGS = " ".join(text for key in KEYS for text in (*key.choices, *dict(key.other_words)))
+_CHOICES = Quotable(keywords=" ".join({*_SPELLINGS.lower().split()} - _MAY_INTRODUCE_SECRET))
 
 _WORDS = Quotable(
     settings="""
