@@ -21,7 +21,10 @@ IRRELEVANT = {
     "sbd": {NAME: r"(?:^|\[|PID )\d+"},
     "stonith history": {HISTORY: "completed=.*"},
     "node attribute": {NAME: r"rack=\d", "only a negative score is a fault": r"#health\S+=0"},
-    "crm_mon": {CONFIGURED: r"migration-threshold=\S+"},
+    "crm_mon": {
+        CONFIGURED: r"migration-threshold=\S+",
+        "only a negative score is a fault": r"#health\S+ value=\S+",
+    },
     "drbd": {
         NAME: r".*version:.*|^ ?\d+:\S*|api:\d+|node-id:\d+",
         CAPACITY: r"ns:.* ep:\d+| xfs .*|(?:size|read|written):\d+",

@@ -294,6 +294,7 @@ b     DEMOTED                 4:S:master1:master:worker:master 100   SOUTH off  
 CRM_MON_XML = """\
 <crm_mon version="2.0.5">
 <attribute name="pingd" value="1000"/>
+<attribute name="#health-azure" value="7"/>
 <resource_history id="web" migration-threshold="3" fail-count="0">
 </crm_mon>
 """
