@@ -3,10 +3,11 @@
 import re
 
 _OFF = "off|false|no|0"
+_NAME = r'[^\s"=]+'
 
 REPLICATION = {
-    r"hana_\w+_(?:sync_state|site_sr(?:Hook|Poll)_[\w.-]+|glob_srHook)": "PRIM|SOK",
-    r"[\w.-]+-data-status": r"LATEST|STREAMING\|\w+",
+    rf"hana_\w+_(?:sync_state|site_sr(?:Hook|Poll)_{_NAME}|glob_srHook)": "PRIM|SOK",
+    rf"{_NAME}-data-status": r"LATEST|STREAMING\|\w+",
 }
 """The attributes in which agents record the state of replication, with their healthy values."""
 
