@@ -14,6 +14,7 @@ FAMILY = Pacemaker()
 # Without its ban, the mount would be merged with its volume, and no mutant could separate them.
 STORAGE = FAMILY.read(HERE / "mount-on-volume.crm", None).config
 ANNEX = FAMILY.read(HERE / "shop-in-annex.crm", HERE / "shop-in-annex.with.toml").config
+FOLLOWER = FAMILY.read(HERE / "address-with-primary.crm", None).config
 
 RECOVERY = (
     "comes-back-after-site",
@@ -29,6 +30,13 @@ class IgnoresStickiness(spec.Failback):
 
     def is_best(self, host: Host, among: set[Host]) -> bool:
         return host in among and all(self.score[host] >= self.score[other] for other in among)
+
+
+class IgnoresFiniteScores(spec.Following):
+    """The scheduler ignores a finite colocation score."""
+
+    def worth(self, host: Host, primary: Host) -> int:
+        return self.with_stickiness[host] if host == self.owner else self.score[host]
 
 
 class IgnoresColocation(spec.Scheduling):
@@ -58,6 +66,7 @@ class OrdersBothWays:
 CLAIMS = (
     *(proved(FAMILY.claims(ANNEX), name) for name in RECOVERY),
     proved(FAMILY.claims(ANNEX), "stays-after-failover", IgnoresStickiness),
+    proved(FAMILY.claims(FOLLOWER), "follows-after-takeover", IgnoresFiniteScores),
     proved(FAMILY.claims(STORAGE), "runs-with-dependencies", IgnoresColocation),
     proved(FAMILY.claims(STORAGE), "acyclic").with_mutants(OrdersBothWays()),
 )

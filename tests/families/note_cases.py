@@ -190,7 +190,8 @@ PACEMAKER = {
         "short-msgwait": HANA.sub(": 30", ": 20"),
     },
     (NO_PROOF, "no-dual-activity of nfs"): {
-        "cloned-mount": DRBD.sub("group nfs mount", "clone mounts mount\ngroup nfs"),
+        "used-twice": DRBD.sub("group nfs mount", "clone mounts mount\ngroup nfs"),
+        "no-lock-manager": DRBD.sub("fstype=xfs", "fstype=gfs2"),
     },
 }
 

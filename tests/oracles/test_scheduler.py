@@ -12,7 +12,7 @@ import pytest
 from quorate.families.corosync.readers.conf_file import conf_text
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.units import Key
-from tests.oracles import scheduler
+from tests.oracles import scheduler, usage
 from tests.oracles.scheduler_model import Task
 
 pytestmark = pytest.mark.skipif(not scheduler.PROGRAM, reason="crm_simulate is not installed")
@@ -75,6 +75,13 @@ def test_clusters_with_rare_features_give_no_difference(seed):
     comparison = scheduler.compare_seed(seed)
     assert comparison.counts["clusters"] == 1
     assert not comparison.differences
+
+
+@pytest.mark.parametrize("count", [90, pytest.param(900, marks=pytest.mark.swept)])
+def test_rivals_providers_and_followers_are_judged_as_the_scheduler_treats_them(count):
+    totals, differences = scheduler.compare_all(usage.compare_seed, range(count))
+    assert not differences
+    assert len(totals) == 8, "each of the four properties must both hold and fail"
 
 
 def test_a_reversed_edge_is_noticed(shop):

@@ -15,11 +15,11 @@ from quorate.checker.specs.model import SpecModel
 from quorate.families.corosync.config import Device
 from quorate.families.pacemaker.advice.edits import edits_of
 from quorate.families.pacemaker.claims import claims_of, why_unknown
+from quorate.families.pacemaker.dependencies import dependencies_of
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.fencing.config import Sbd
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import notes_on
-from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.units import Key
 from quorate.spec.debugger import NO_ERRORS
@@ -523,7 +523,7 @@ def test_a_mount_needs_the_volume_group_that_its_device_names(device, needed):
         "primitive short LVM-activate params vgname=vg",
         "primitive long LVM-activate params vgname=vg-db",
     )
-    needs = ordering_of(config).needs_of(config.resource["app"])
+    needs = dependencies_of(config).needs_of(config.resource["app"])
     assert [need.provider.primitive for need in needs] == needed
 
 

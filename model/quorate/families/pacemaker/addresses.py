@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from quorate.families.pacemaker.agents import NETWORK, agent_of, is_address
 from quorate.families.pacemaker.config import (
     Action,
     Colocation,
@@ -16,16 +17,6 @@ from quorate.families.pacemaker.config import (
 from quorate.families.pacemaker.ordering import closure
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.units import Key
-
-ADDRESS_PARAMETERS = {"IPaddr": "ip", "IPaddr2": "ip", "IPv6addr": "ipv6addr"}
-"""The agents that add an address to a node, each with the parameter that has the address."""
-_ADDRESSES = {
-    *ADDRESS_PARAMETERS,
-    *("aws-vpc-move-ip", "awsvip", "awseip", "azure-lb", "aliyun-vpc-move-ip"),
-    *("gcp-vpc-move-ip", "gcp-vpc-move-vip", "gcp-vpc-move-route", "powervs-move-ip"),
-}
-NETWORK_AGENTS = {*_ADDRESSES, "IPsrcaddr", "Route", "SendArp", "portblock", "VIPcheck", "MailTo"}
-_STORAGE = {"Filesystem", "LVM", "LVM-activate", "drbd", "Raid1", "ZFS", "iscsi"}
 
 
 class _Placed(NamedTuple):
@@ -48,7 +39,7 @@ def stray_addresses(config: Config) -> Iterator[StrayAddress]:
     for order in config.orders:
         ends = (order.first, order.first_action), (order.then, order.then_action)
         for (name, _), (other, action) in (ends, ends[::-1]):
-            address = next((m for m in config.members(name) if m.type in _ADDRESSES), None)
+            address = next(filter(is_address, config.members(name)), None)
             if address is None or address.name in reported or order.kind == "Serialize":
                 continue
             service = config.resource[other]
@@ -68,7 +59,7 @@ def has_address_on_any_instance(config: Config, colocation: Colocation) -> bool:
     clone = config.resource[colocation.primary].name
     companions = _companions(config, _colocated(config), config.resource[colocation.resource])
     singles = (config.resource[name] for name, _ in companions if not config.resource[name].clone)
-    has_address = any(m.type in _ADDRESSES for resource in singles for m in resource.members)
+    has_address = any(is_address(m) for resource in singles for m in resource.members)
     return has_address and all(role == "Started" for name, role in companions if name == clone)
 
 
@@ -110,18 +101,14 @@ def _is_service(config: Config, placed: _Placed) -> bool:
     resource = config.resource[placed.name]
     if resource.is_promotable and placed.role == "Started":
         return False
-    return any(
-        member.type not in NETWORK_AGENTS | _STORAGE
-        and not (member.ping_attribute or member.uses_locks)
-        for member in resource.members
-    )
+    return any(agent_of(member).kind in {"service", "stateless"} for member in resource.members)
 
 
 def _may_part(config: Config, address: Primitive, service: Resource) -> bool:
     """Whether the address may run without the service, although nothing asks for that."""
     scheduler, resource = scheduler_of(config), config.resource[address.name]
     is_service = any(
-        m.type not in NETWORK_AGENTS and not m.is_fence_device for m in service.members
+        agent_of(m).kind not in NETWORK and not m.is_fence_device for m in service.members
     )
     if resource.clone or not is_service or not scheduler.goal(resource):
         return False

@@ -27,6 +27,7 @@ from quorate.families.pacemaker.fencing.claims import (
 from quorate.families.pacemaker.fencing.host_lists import meant_for
 from quorate.families.pacemaker.fencing.lead import priorities_differ
 from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.followers import follower_of
 from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
@@ -54,7 +55,12 @@ _STAYS = Topic(
     "Resources",
     "stay in place when a crashed node returns",
 )
-_RANKS: dict[str, int] = {_BACK: -2, _FAILS: 19, _ORDER: 20, _STAYS: 21}
+_FOLLOWS = Topic(
+    "Do resources follow their primary after a takeover?",
+    "Resources",
+    "follow their primary after a takeover",
+)
+_RANKS: dict[str, int] = {_BACK: -2, _FAILS: 19, _ORDER: 20, _STAYS: 21, _FOLLOWS: 22}
 _MOST_TASKS = 200
 """The time to compile a transition grows with the square of its tasks, and at some 300 its formula
 is nested too deeply. A lower limit would change the systems of more released certificates."""
@@ -88,7 +94,7 @@ def _cached_claims(config: Config, *_ignored_by_equality: object) -> tuple[Claim
     ]
     claims = (
         *(_comes_back(config, resource) for resource in recovering),
-        *(no_dual_activity(config, resource) for resource in single),
+        *(_runs_alone(config, resource) for resource in single),
         *(_runs_once(config, resource) for resource in unique),
         *(with_fencing(config, claim) for claim in quorum.quorum_claims(config.corosync)),
         *_outage_claims(config, services),
@@ -96,6 +102,7 @@ def _cached_claims(config: Config, *_ignored_by_equality: object) -> tuple[Claim
         *_acyclic(config),
         *(claim for resource in services for claim in _order_claims(config, resource)),
         *(_stays(config, resource) for resource in single if scheduler.preferences(resource)),
+        *(_follows(config, resource) for resource in single if follower_of(config, resource)),
     )
     return tuple(_doubted(_with_start_risks(with_doubt(config, claim))) for claim in claims)
 
@@ -120,6 +127,26 @@ def _is_unique(config: Config, resource: Resource) -> bool:
     clone = resource.clone
     is_unique = clone is not None and clone.is_unique and clone.clone_max != 0
     return is_unique and not resource.is_promotable and len(config.nodes) > 1
+
+
+def _runs_alone(config: Config, resource: Resource) -> Claim:
+    """Fencing cannot prevent dual activity if another resource has the same disk or address."""
+    usual = no_dual_activity(config, resource)
+    scenario = PacemakerScenario(config, "rivals", resource.name)
+    if not scenario.rivalries:
+        return usual
+    rivalry = scenario.rivalries[0]
+    return replace(
+        usual,
+        scenario=scenario,
+        make_property=scenario.claim("runs_with_dependencies", usual.topic).make_property,
+        make_cover=None,
+        violation=f"{rivalry.owned.thing} is in use on two nodes",
+        mutants=(),
+        depth_bound=5,
+        # The placement alone can refute this claim, but cannot prove it.
+        doubt=f"{written(rivalry.first.primitive)} also uses {rivalry.owned.thing}",
+    )
 
 
 def _runs_once(config: Config, resource: Resource) -> Claim:
@@ -376,10 +403,14 @@ def _no_loop(scenario: PacemakerScenario) -> Claim:
 
 def claims_under(scenario: PacemakerScenario) -> Sequence[Claim]:
     """Return the claims with exactly this scenario. Earlier releases proved `acyclic` without
-    `by_depth` at any size, and their certificates must still open."""
+    `by_depth` at any size, and ignored rivals. Their certificates must still open."""
     claims = [claim for claim in claims_of(scenario.subject) if claim.scenario == scenario]
     if not claims and scenario == PacemakerScenario(scenario.subject, "all") and scenario.tasks:
         return [_doubted(_no_loop(scenario))]
+    if not claims and scenario.kind == "takeover":
+        rivals = claims_under(replace(scenario, kind="rivals"))
+        usual = (no_dual_activity(scenario.subject, scenario.resource) for _ in rivals)
+        return [replace(claim, doubt=rivals[0].doubt) for claim in usual]
     return claims
 
 
@@ -439,6 +470,25 @@ def _stays(config: Config, resource: Resource) -> Claim:
     )
 
 
+def _follows(config: Config, resource: Resource) -> Claim:
+    scenario, name = PacemakerScenario(config, "follow", resource.name), written(resource.name)
+    primary = _resource_name(config, scenario.follower.primary)
+    constraint = written(scenario.follower.colocation.id)
+    return _claim(
+        scenario,
+        "follows",
+        _FOLLOWS,
+        cover="has_taken_over",
+        remedy=f"Raise the score of {constraint} above the stickiness.",
+        name="follows-after-takeover",
+        sentence=f"when {primary} moves to another node, {name} follows it",
+        why="otherwise clients still reach the old node",
+        violation=f"{name} runs without {primary}",
+        expectation=Expectation.OPEN,
+        depth_bound=3,
+    )
+
+
 def why_unknown(config: Config, claim: Claim) -> str | None:
     """Why not even a refutation would count. Other reasons are the `doubt` of the claim."""
     scenario = claim.scenario
@@ -479,7 +529,7 @@ def _obstacles(scenario: PacemakerScenario) -> Iterator[str]:
     config, scheduler = scenario.subject, scheduler_of(scenario.subject)
     if _involves_fencing(scenario):
         yield from (setting.reason for setting in config.corosync.unmodelled)
-    if scenario.kind in {"crash", "outage", "failure", "beside", "failback"}:
+    if scenario.kind in {"crash", "outage", "failure", "beside", "rivals", "failback", "follow"}:
         yield from scheduler.obstacles(scenario.placed)
     if scenario.kind == "outage" and scenario.losses.doubt:
         yield scenario.losses.doubt
@@ -505,7 +555,7 @@ def _touching(scenario: PacemakerScenario) -> Iterator[UnmodelledForResources]:
     primitives: list[str] = []
     reaches = {"all"}
     match scenario.kind:
-        case "crash" | "outage" | "failure" | "beside" | "failback":
+        case "crash" | "outage" | "failure" | "beside" | "rivals" | "failback" | "follow":
             primitives = [key.primitive for key in scheduler_of(config).cone(scenario.placed)]
             reaches.add("placement")
         case "takeover":
@@ -563,6 +613,10 @@ def place_of(config: Config, claim: Claim) -> Place | None:
         return next((device.place for device in config.devices), None)
     if scenario.kind == "all":
         return next((order.place for order in config.orders), None)
+    if scenario.kind == "rivals":
+        return config.primitive[scenario.rivalries[0].second.primitive].place
+    if scenario.kind == "follow":
+        return scenario.follower.colocation.place
     resource = scenario.resource
     places = [resource.place, resource.members[0].place]
     shares = any(map(scheduler_of(config).shares_a_disk, resource.members))

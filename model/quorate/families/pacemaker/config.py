@@ -2,7 +2,8 @@
 
 Readers resolve templates, defaults, inherited meta attributes, tags, patterns, resource sets and
 rules about permanent node attributes. Times are in milliseconds. Trace lines and certificates store
-these values, so they hold no password, and of an agent's parameters only the `PARAMETERS`.
+these values, so they hold no password, and of an agent's parameters only the `PARAMETERS` and those
+that agents.py lists for it.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -13,7 +14,7 @@ from typing import Literal, TypeAlias
 from quorate.errors import Place
 from quorate.families.corosync.config import Cluster, Refused
 from quorate.families.kit.settings import Unmodelled
-from quorate.families.kit.stored import unstored_place
+from quorate.families.kit.stored import optional, unstored_place
 from quorate.families.pacemaker.fencing.config import FenceDevice, FenceLevel, Sbd
 from quorate.text import written
 
@@ -97,6 +98,8 @@ class Primitive:
     promotion_scores: tuple[tuple[str, int], ...] = ()
     utilization: tuple[tuple[str, int], ...] = ()
     is_monitored: bool = True
+    agent_parameters: tuple[tuple[str, str], ...] = optional(())
+    """The `Agent.parameters`. Earlier certificates lack them, so they are not in `parameters`."""
     place: Place | None = unstored_place()
 
     @property
@@ -113,15 +116,6 @@ class Primitive:
         return bool(operations) or self.migration_threshold < INFINITY
 
     @property
-    def uses_locks(self) -> bool:
-        """Whether the resource uses a lock manager, through which several nodes share a disk."""
-        return (
-            self.type in {"controld", "lvmlockd", "clvm", "clvmd", "cmirrord", "o2cb", "dlm"}
-            or (self.type == "Filesystem" and self.parameter("fstype") in {"gfs2", "ocfs2"})
-            or (self.type == "LVM-activate" and self.parameter("activation_mode") == "shared")
-        )
-
-    @property
     def ping_attribute(self) -> str:
         """The node attribute that it sets, if it is a ping or ethmonitor resource."""
         if self.type == "ethmonitor":
@@ -129,7 +123,7 @@ class Primitive:
         return (self.parameter("name") or "pingd") if self.type in PING_AGENTS else ""
 
     def parameter(self, name: str) -> str:
-        return dict(self.parameters).get(name, "")
+        return dict(self.parameters + self.agent_parameters).get(name, "")
 
 
 @dataclass(frozen=True)
@@ -292,8 +286,6 @@ class Config:
     unmonitored: frozenset[str] = field(default=frozenset(), compare=False, repr=False)
     """All primitives without a monitor. Like `shutdown_lock`, it matters to `what-if` alone, so
     certificates do not store it."""
-    addresses: Mapping[str, str] = field(default_factory=dict, compare=False, repr=False)
-    """The virtual IP address of each primitive that adds one."""
     shutdown_lock: bool = field(default=False, compare=False, repr=False)
     """It is set, and not known to be false."""
     concurrent_fencing: bool = field(default=False, compare=False, repr=False)

@@ -11,7 +11,9 @@ from itertools import islice
 from quorate.checker.model import Context
 from quorate.families.corosync.explanation import listed
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
+from quorate.families.pacemaker.agents import Thing
 from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.dependencies import dependencies_of
 from quorate.families.pacemaker.failures import Effect, Reaction, reaction
 from quorate.families.pacemaker.fencing.explanation import Told, partitions
 from quorate.families.pacemaker.fencing.rules import fencing_of
@@ -54,12 +56,14 @@ def explain(
             told = partitions(scenario, instance, run)
         case "failure":
             told = _failure(scenario, run)
-        case "crash" | "beside":
+        case "crash" | "beside" | "rivals":
             told = _placements(scenario, run)
         case "outage":
             told = _outage(scenario, run)
         case "failback":
             told = _failback(scenario, run)
+        case "follow":
+            told = _left_behind(scenario, run)
         case "start" | "stop" | "all":
             told, style = _transition(scenario, run), _RESOURCE_STYLE
     sentences = iter(told.conclusion)
@@ -203,6 +207,8 @@ def _placements(scenario: Subsystem, run: SpecRun) -> Told:
     placed = _placed(scenario, run.steps[-1].state)
     if scenario.kind == "beside":
         return _apart(scenario, rows, placed)
+    if scenario.kind == "rivals":
+        return _used_twice(scenario, rows, placed)
     return _stays_down(scenario, rows, placed, lost, run.steps[-1].state["phase"])
 
 
@@ -247,7 +253,7 @@ def _apart(scenario: Subsystem, rows: Sequence[Row], placed: Placed) -> Told:
     )
     need = next(
         need
-        for need in ordering_of(config).needs_of(scenario.resource)
+        for need in dependencies_of(config).needs_of(scenario.resource)
         if (Key(need.user), key_of(config, need.provider)) == (user, used)
     )
     role = f"the {promoted_role(config.version)} role of " if used.is_promoted else ""
@@ -256,6 +262,27 @@ def _apart(scenario: Subsystem, rows: Sequence[Row], placed: Placed) -> Told:
         f"{written(config.resource[used.primitive].name)}, with the score INFINITY."
     )
     return Told(config.names, rows, [wrong, why], nodes, dict.fromkeys(nodes, without))
+
+
+def _used_twice(scenario: Subsystem, rows: Sequence[Row], placed: Placed) -> Told:
+    config, uses, causes = scenario.subject, list[tuple[Thing, str]](), dict[str, str]()
+    for first, second, owned, _ in scenario.rivalries:
+        if not (placed[first] and placed[second] - placed[first]):
+            continue
+        users = []
+        for key in (first, second):
+            (node,), place = placed[key], config.primitive[key.primitive].place
+            line = f" (line {place.line})" if place and place.line else ""
+            users.append(f"{written(key.primitive)}{line} on {written(node)}")
+            causes.setdefault(node, f"uses {owned.thing}")
+        uses.append((owned.thing, enumerated(users)))
+    (thing, owners), *others = uses
+    conclusion = [
+        f"Two resources can use {thing} at once: {owners}.",
+        "Pacemaker keeps each resource on one node, but does not compare their parameters.",
+        *(f"The same holds for {other}: {names}." for other, names in others),
+    ]
+    return Told(config.names, rows, conclusion, causes, causes)
 
 
 def _stays_down(
@@ -482,6 +509,43 @@ def _failback(scenario: Subsystem, run: SpecRun) -> Told:
     )
 
 
+def _left_behind(scenario: Subsystem, run: SpecRun) -> Told:
+    config, follower, name = scenario.subject, scenario.follower, written(scenario.about)
+    nodes, primary = [*follower.scores], _unit_name(config, follower.primary)
+    role = " (promoted)" if follower.primary.is_promoted else ""
+    leader = written(config.resource[follower.primary.primitive].name) + role
+    rows, old, new, owner = (
+        [Row("All nodes are online.", [_ONLINE] * len(config.nodes))],
+        "",
+        "",
+        "",
+    )
+    for step in run.steps:
+        old = owner
+        new, owner = (nodes[step.state[field].index] for field in ("primary", "owner"))
+        event = f"Pacemaker runs {primary} on {written(new)}, and {name} on {written(owner)}."
+        if old:
+            verb = "stays on" if owner == old else "moves to"
+            event = f"{written(new)} takes over {primary}, and {name} {verb} {written(owner)}."
+        cells = _cells(config, {leader: frozenset({new}), name: frozenset({owner})})
+        rows.append(Row(event, [*cells.values()]))
+    here = score_text(follower.score_on(owner, is_active=owner == old, has_primary=False))
+    there = score_text(follower.score_on(new, is_active=new == old, has_primary=True))
+    parts = ["its location constraints"] if follower.scores[owner] else []
+    if owner == old and follower.stickiness:
+        members = abridged([written(member.name) for member in follower.members], _MOST_CAUSES)
+        parts.append(f"the stickiness of {enumerated(members)}")
+    constraint = written(follower.colocation.id)
+    conclusion = [
+        f"{'After a takeover without a crash' if old else 'From the start'}, {name} can run on "
+        f"{written(owner)} while {primary} is on {written(new)}.",
+        f"It scores {here} on {written(owner)} ({enumerated(parts or ['no constraint'])}), and "
+        f"{there} on {written(new)} with the constraint {constraint}.",
+        f"Raise the score of {constraint}, or lower the stickiness.",
+    ]
+    return Told(config.names, rows, conclusion, [owner], {owner: f"without {primary}"})
+
+
 def _done(scenario: Subsystem, run: SpecRun) -> list[Operation]:
     operations = {task: operation for operation, task in scenario.tasks.items()}
     return [operations[step.arguments["task"].name] for step in run.steps]
@@ -551,7 +615,7 @@ def _why_too_early(scenario: Subsystem, first: Operation, then: Operation) -> It
     config = scenario.subject
     yield (f"Nothing makes {then} wait for {first}.")
     provider, user = (first, then) if then.action in RISING else (then.inverse, first.inverse)
-    for need in ordering_of(config).needs_of(config.resource[user.primitive]):
+    for need in dependencies_of(config).needs_of(config.resource[user.primitive]):
         if (need.user, need.provider) == (user.primitive, provider):
             yield f"{written(need.user)} needs {written(provider.primitive)}: it {need.reason}."
     ends = config.resource[provider.primitive], config.resource[user.primitive]

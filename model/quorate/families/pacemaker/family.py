@@ -189,6 +189,11 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
 
         return chain(self.partial_edits(config), super().edits(config), edits_of(config))
 
+    def precautions(self, config: Config) -> Iterable[tuple[Edit[Config], str]]:
+        from quorate.families.pacemaker.advice.edits import precautions_of  # noqa: PLC0415
+
+        return chain(precautions_of(config), super().precautions(config))
+
     def timer_values(self, config: Config) -> Iterable[Timer]:
         return chain(super().timer_values(config), timer_values(config))
 

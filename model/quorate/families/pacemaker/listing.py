@@ -64,8 +64,9 @@ def listing(config: Config) -> str:
     devices = {device.name: device for device in config.devices}
     for resource in config.resources:
         for member in resource.members:
-            parameters = (f"{name}={value}" for name, value in member.parameters)
-            settings = [*_settings(member, "agent", "parameters")]
+            pairs = (*member.parameters, *member.agent_parameters)
+            parameters = (f"{name}={value}" for name, value in pairs)
+            settings = [*_settings(member, "agent", "parameters", "agent_parameters")]
             if member.name in devices:
                 settings += _settings(devices[member.name])
             lines.append(["primitive", member.name, member.agent, *parameters, *settings])

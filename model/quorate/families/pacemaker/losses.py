@@ -6,19 +6,12 @@ from pathlib import PurePosixPath
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.families.corosync.waits import MembershipChange
-from quorate.families.pacemaker.addresses import NETWORK_AGENTS
-from quorate.families.pacemaker.config import PING_AGENTS, Config, Primitive
+from quorate.families.pacemaker.agents import HELPERS, address_of, agent_of, uses_locks
+from quorate.families.pacemaker.config import Config, Primitive
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.units import Key
 from quorate.text import enumerated, written
 
-_STATELESS = {
-    *NETWORK_AGENTS,
-    *PING_AGENTS,
-    *("Dummy", "Stateful", "Delay", "ethmonitor", "attribute", "ClusterMon", "SysInfo", "haproxy"),
-    *("controld", "lvmlockd", "clvm", "SAPHanaTopology", "azure-events", "azure-events-az"),
-}
-_VOLUMES = {"Filesystem", "LVM", "LVM-activate", "ZFS", "iscsi"}
 _NETWORK_FILE_SYSTEMS = {"nfs", "nfs4", "cifs"}
 _SHARED_FILE_SYSTEMS = {*_NETWORK_FILE_SYSTEMS, "gfs2", "ocfs2"}
 _DISK_FILE_SYSTEMS = {"", "ext2", "ext3", "ext4", "xfs", "btrfs"}
@@ -39,7 +32,7 @@ def stores_of(config: Config) -> Mapping[str, Sequence[Primitive]]:
         replicated = [
             m for m in needed if config.resource[m.name].is_promotable or "drbd" in m.type
         ]
-        volumes = [member for member in needed if member.type in _VOLUMES]
+        volumes = [member for member in needed if agent_of(member).kind == "volume"]
         outside = [m for m in members if m not in replicated and _is_outside(m, volumes)]
         if any(member.type == "drbd" for member in replicated):
             volumes = [volume for volume in volumes if not _may_be_on_drbd(volume, volumes)]
@@ -75,20 +68,21 @@ def data_conditions(config: Config, losses: Mapping[str, DataAnswer]) -> Iterato
 
 
 def _has_data(member: Primitive) -> bool:
-    return not member.is_fence_device and member.type not in _STATELESS
+    return not member.is_fence_device and agent_of(member).kind not in {*HELPERS, "stateless"}
 
 
 def is_shared(config: Config, store: Primitive) -> bool:
     """Whether the primitive is a volume on storage outside the nodes."""
-    if store.type not in _VOLUMES or "drbd" in store.parameter("device"):
+    if agent_of(store).kind != "volume" or "drbd" in store.parameter("device"):
         return False
     device = store.parameter("device")
     server = device.strip("/").replace("/", ":").partition(":")[0]
     members = (a for node in config.corosync.nodes for a in (node.name, *node.addresses))
     is_file = device.startswith("/") and not device.startswith(("/dev/", "//"))
-    if is_file or (server and server in {"localhost", *members, *config.addresses.values()}):
+    virtual = map(address_of, config.primitive.values())
+    if is_file or (server and server in {"localhost", *members, *virtual}):
         return False
-    if store.uses_locks or store.parameter("fstype") in _SHARED_FILE_SYSTEMS:
+    if uses_locks(store) or store.parameter("fstype") in _SHARED_FILE_SYSTEMS:
         return True
     nodes = scheduler_of(config).possible(Key(store.name))
     moves = len(nodes) > 1 and not config.resource[store.name].clone

@@ -207,11 +207,22 @@ NOTES = {
         InConfig("fail", ("moves-after-failure",)),
         "Unless this is intended, remove `on-fail` from the operation.",
     ),
-    "cloned-mount": NoteType(
-        "A single-node file system is mounted on several nodes, which destroys it if they "
-        "share the device.",
-        Undecided(EVERY_PROPERTY, "each node has its own device for the cloned mount"),
-        "Do not clone the mount, or use a cluster file system such as GFS2.",
+    "used-twice": NoteType(
+        "Two resources, or the instances of a clone, may use one device or address on several "
+        "nodes at once. The files do not show whether the nodes really share it.",
+        Undecided(EVERY_PROPERTY, "no two nodes use the same device or address at once"),
+        "Give each resource its own device or address, or use a cluster file system such as GFS2.",
+        former_id="cloned-mount",
+    ),
+    "no-lock-manager": NoteType(
+        "A cluster file system or a shared volume group needs a lock manager that no resource "
+        "starts.",
+        Conditional(
+            (*_RECOVERY, "online-needs-dependencies"),
+            "the lock manager runs on every node before Pacemaker starts",
+            is_often_false=True,
+        ),
+        "Add a clone of `ocf:pacemaker:controld`, and of `lvmlockd` for a shared volume group.",
     ),
     "negative-promotion-score": NoteType(
         "An instance has a negative promotion score and cannot be promoted.",

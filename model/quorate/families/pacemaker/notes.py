@@ -9,13 +9,12 @@ from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
 from quorate.families.pacemaker.addresses import has_address_on_any_instance, stray_addresses
 from quorate.families.pacemaker.config import HANA_AGENTS, Config
+from quorate.families.pacemaker.dependencies import dependencies_of
 from quorate.families.pacemaker.fencing.notes import Remark, on_fencing, on_sbd, on_votes, some_of
 from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.rivals import rivalries_of
 from quorate.families.pacemaker.settings import promoted_role
-from quorate.families.pacemaker.units import Key
 from quorate.text import written
-
-_LOCAL = {"ext2", "ext3", "ext4", "xfs", "btrfs"}
 
 
 def notes_on(config: Config, source: str) -> Iterator[Note]:
@@ -26,6 +25,9 @@ def notes_on(config: Config, source: str) -> Iterator[Note]:
             yield Note(
                 kind, place, remark.text, is_reason=kind is NoteKind.UNSUPPORTED, id=remark.id
             )
+    yield from _rivals(config, Place(source))
+    if config.is_whole:
+        yield from with_dependents(config, _missing_lock_managers(config, Place(source)))
 
 
 def with_dependents(config: Config, notes: Iterable[Note]) -> Iterator[Note]:
@@ -41,6 +43,38 @@ def with_dependents(config: Config, notes: Iterable[Note]) -> Iterator[Note]:
         yield replace(
             note, about=tuple(sorted(names.union(*(dependents.get(n, ()) for n in names))))
         )
+
+
+def _rivals(config: Config, file: Place) -> Iterator[Note]:
+    """A certain rivalry needs no note, because it refutes `no-dual-activity`."""
+    for first, second, owned, is_certain in rivalries_of(config):
+        if is_certain:
+            continue
+        earlier, later = (config.primitive[key.primitive] for key in (first, second))
+        users = f"{written(earlier.name)} and {written(later.name)}"
+        remedy = f"give {written(later.name)} its own {owned.thing.noun}"
+        if first == second:
+            users = f"the instances of {written(later.name)}"
+            remedy = "do not clone it, or use a cluster file system"
+        text = (
+            f"{users} may use {owned.thing} on several nodes at once; unless each node has its "
+            f"own, {remedy}"
+        )
+        others = (earlier.place,) if earlier.place and first != second else ()
+        yield Note(
+            NoteKind.WARNING, later.place or file, text, id="used-twice", other_places=others
+        )
+
+
+def _missing_lock_managers(config: Config, file: Place) -> Iterator[Note]:
+    for member in config.primitive.values():
+        for uses in dependencies_of(config).unprovided(member):
+            text = (
+                f"{written(member.name)} {uses.reason}, but no resource starts {uses.things[0]}; "
+                "add it as a clone, and order it first"
+            )
+            place, about = member.place or file, (member.name,)
+            yield Note(NoteKind.WARNING, place, text, id="no-lock-manager", about=about)
 
 
 def _addresses(config: Config) -> Iterator[Remark]:
@@ -108,14 +142,6 @@ def _resources(config: Config) -> Iterator[Remark]:
                 "operation fails"
             )
             yield Remark(NoteKind.DOUBTFUL, member.place, text, id="no-recovery")
-        unit = scheduler_of(config).units[Key(member.name)]
-        is_local = member.type == "Filesystem" and member.parameter("fstype") in _LOCAL
-        if is_local and unit.instances > 1:
-            text = (
-                f"the mount {name} is cloned, but {member.parameter('fstype')} is not a cluster "
-                "file system; if the nodes share the device, mounting it twice destroys the data"
-            )
-            yield Remark(NoteKind.WARNING, member.place, text, id="cloned-mount")
         if unfit := [node for node, score in member.promotion_scores if score < 0]:
             text = (
                 f"on {some_of(unfit)}, {name} has a negative promotion score and cannot take over; "

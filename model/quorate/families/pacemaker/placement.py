@@ -8,6 +8,7 @@ from functools import cached_property, lru_cache
 from itertools import chain
 from math import ceil
 
+from quorate.families.pacemaker.agents import uses_locks
 from quorate.families.pacemaker.capacity import Crowding, crowding
 from quorate.families.pacemaker.config import (
     INFINITY,
@@ -309,7 +310,7 @@ class Scheduler:
 
     def shares_a_disk(self, member: Primitive) -> bool:
         """Whether the primitive relies on shared-disk locks, which wait for fencing (P9)."""
-        return member.uses_locks and self.units[Key(member.name)].instances > 1
+        return uses_locks(member) and self.units[Key(member.name)].instances > 1
 
     def requires_fencing(self, member: Primitive) -> bool:
         """Whether the primitive may start only after lost nodes have been fenced (N7)."""

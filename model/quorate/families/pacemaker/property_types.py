@@ -20,6 +20,7 @@ PROPERTIES: PropertyTypes = {
     "no-dual-activity": GUARANTEE,
     "moves-after-failure": PropertyType(NAMED_BY_DOUBTS),
     "stays-after-failover": PropertyType(Independent("it also holds if no failover happens")),
+    "follows-after-takeover": _OF_CONSTRAINTS,
     "acyclic": _OF_CONSTRAINTS,
     "online-needs-dependencies": _OF_CONSTRAINTS,
     "offline-in-reverse": _OF_CONSTRAINTS,

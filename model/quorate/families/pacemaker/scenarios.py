@@ -17,6 +17,8 @@ from quorate.families.pacemaker.subsystems import Subsystem
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun
 
+_PICTURED_AS = {"outage": "crash", "rivals": "beside", "follow": "failback"}
+
 
 @dataclass(frozen=True)
 class PacemakerScenario(Subsystem, SpecScenario, Restrictable):
@@ -41,7 +43,7 @@ class PacemakerScenario(Subsystem, SpecScenario, Restrictable):
                     "isolated node cannot"
                 )
                 yield "a fence device completes a command even if the node that sent it has died"
-            case "crash" | "beside":
+            case "crash" | "beside" | "rivals":
                 yield "initially all nodes are online; then one crashes, and nothing else fails"
                 yield "fence devices work, even for a node without power, and every action succeeds"
                 yield "a resource may be placed on any node that the constraints allow"
@@ -68,6 +70,8 @@ class PacemakerScenario(Subsystem, SpecScenario, Restrictable):
                     "the node that runs the resource crashes, is fenced and rejoins; nothing "
                     "else fails"
                 )
+            case "follow":
+                yield "all nodes stay online, and the primary moves once, to any allowed node"
             case "start" | "stop" | "all":
                 yield "the resources all start, or all stop, in one transition"
                 yield (
@@ -80,7 +84,7 @@ class PacemakerScenario(Subsystem, SpecScenario, Restrictable):
     def claim(self, method: str, topic: str, **parts: Any) -> Claim:
         """About the property `method` of the spec."""
         parts |= {"about": "" if self.kind == "race" else self.about, "topic": topic}
-        shown = f"pacemaker: {'crash' if self.kind == 'outage' else self.kind}"
+        shown = f"pacemaker: {_PICTURED_AS.get(self.kind, self.kind)}"
         return spec_claim(self, method, sources=("docs/guides/pacemaker.md",), shown=shown, **parts)
 
     @property

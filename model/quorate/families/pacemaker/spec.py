@@ -1,16 +1,18 @@
 """The scheduler of Pacemaker 2.1. The rules P, R and O are listed in docs/sources/pacemaker.md.
 
 `Scheduling` is its choice of nodes, which `Placement` follows through the crash of a node and
-`Failure` through that of a resource. `Failback` is its choice when a node returns, and `Transition`
-the order of its actions.
+`Failure` through that of a resource. `Failback` is its choice when a node returns, `Following` its
+choice when a primary moves, and `Transition` the order of its actions.
 
 The rules that read only the CIB, and no state, give the constants their values:
 
     units.py            P2, P3, P8, O1, O4   closed nodes, and what a unit follows or avoids
     placement.py        P4, P5, P7, P9       followers, scores, unique clones, shared disks
                         N2 to N7, F3         what the crash of a node means for a resource
+    followers.py        P15                  the scores of a finite colocation
     capacity.py         P6                   how many nodes other resources can fill
     ordering.py         O1 to O4             which action waits for which
+    agents.py           U1 to U4             what a resource uses, provides and owns
     failures.py         R1, R2               the effect of on-fail and migration-threshold
     fencing/rules.py    F2, F7 to F10, B     who can fence whom, when, and the times of SBD
 
@@ -338,6 +340,52 @@ class Failback(q.Spec):
     @q.sometimes
     def has_failed_over(self) -> bool:
         return self.moves == "failed over"
+
+
+class Following(q.Spec):
+    """Scores and stickiness decide whether a resource follows its primary to another node (P15)."""
+
+    score: q.Const[dict[Host, int]]
+    with_stickiness: q.Const[dict[Host, int]]
+    with_primary: q.Const[dict[Host, int]]
+    with_both: q.Const[dict[Host, int]]
+    can_lead: q.Const[set[Host]]
+    """The nodes that allow the primary."""
+
+    primary: Host | None = None
+    owner: Host | None = None
+    moves: Literal["none", "started", "taken over"] = "none"
+
+    def worth(self, host: Host, primary: Host) -> int:
+        if host == primary:
+            return self.with_both[host] if host == self.owner else self.with_primary[host]
+        return self.with_stickiness[host] if host == self.owner else self.score[host]
+
+    def place(self, primary: Host, host: Host) -> None:
+        q.require(primary in self.can_lead and primary != self.primary)
+        q.require(all(self.worth(host, primary) >= self.worth(other, primary) for other in Host))
+        self.primary = primary
+        self.owner = host
+
+    @q.action
+    def start(self, primary: Host, host: Host) -> None:
+        q.require(self.moves == "none")
+        self.place(primary, host)
+        self.moves = "started"
+
+    @q.fault
+    def take_over(self, primary: Host, host: Host) -> None:
+        q.require(self.moves == "started")
+        self.place(primary, host)
+        self.moves = "taken over"
+
+    @q.always
+    def follows(self) -> bool:
+        return self.owner == self.primary
+
+    @q.sometimes
+    def has_taken_over(self) -> bool:
+        return self.moves == "taken over"
 
 
 class Task(q.Sort):

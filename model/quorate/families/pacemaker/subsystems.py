@@ -13,15 +13,29 @@ from quorate.families.kit.stored import optional
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, add_scores
 from quorate.families.pacemaker.cut import Cut, cut_for
+from quorate.families.pacemaker.dependencies import dependencies_of
 from quorate.families.pacemaker.failures import Failures
 from quorate.families.pacemaker.fencing import problems
+from quorate.families.pacemaker.followers import Follower, follower_of
 from quorate.families.pacemaker.ordering import Operation, closure, ordering_of
 from quorate.families.pacemaker.outages import Losses, losses_of, partitions_of
 from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.rivals import Rivalry, rivalries_of
 from quorate.families.pacemaker.units import Key, key_of
 
 Kind: TypeAlias = Literal[
-    "takeover", "race", "crash", "outage", "failure", "beside", "failback", "start", "stop", "all"
+    "takeover",
+    "race",
+    "crash",
+    "outage",
+    "failure",
+    "beside",
+    "rivals",
+    "failback",
+    "follow",
+    "start",
+    "stop",
+    "all",
 ]
 
 
@@ -53,13 +67,29 @@ class Subsystem:
 
     @cached_property
     def uses(self) -> list[tuple[Key, Key]]:
-        """The primitives of the resource, with what they need in other resources."""
+        """The units of the resource, each with a unit that must not be on another node."""
         config = self.subject
+        if self.kind == "rivals":
+            return [(rivalry.second, rivalry.first) for rivalry in self.rivalries]
         return [
             (Key(need.user), key_of(config, need.provider))
-            for need in ordering_of(config).needs_of(self.resource)
+            for need in dependencies_of(config).needs_of(self.resource)
             if config.resource[need.provider.primitive] is not self.resource
         ]
+
+    @cached_property
+    def rivalries(self) -> list[Rivalry]:
+        """The certain rivalries of the resource's members with earlier resources."""
+        top = self.subject.resource
+        certain = (rivalry for rivalry in rivalries_of(self.subject) if rivalry.is_certain)
+        return [rivalry for rivalry in certain if top[rivalry.second.primitive] is self.resource]
+
+    @cached_property
+    def follower(self) -> Follower:
+        follower = follower_of(self.subject, self.resource)
+        if follower is None:
+            raise ValueError(f"{self.about} follows no resource with a finite score")
+        return follower
 
     def unmet_demands(self) -> Iterator[tuple[Operation, Operation]]:
         """Yield the `demands` that no chain of orders enforces."""
@@ -71,8 +101,10 @@ class Subsystem:
     @cached_property
     def placed(self) -> list[Key]:
         """The goals, and what they use if the claim is about that."""
-        if self.kind == "beside":
+        if self.kind in {"beside", "rivals"}:
             return [*self.goals, *(used for _, used in self.uses)]
+        if self.kind == "follow":
+            return [*self.goals, self.follower.primary]
         return self.goals
 
     @cached_property
@@ -83,7 +115,7 @@ class Subsystem:
     def cut(self) -> Cut:
         if self.kind == "failure":
             return self.failures.cut
-        if self.kind == "beside":
+        if self.kind in {"beside", "rivals"}:
             return cut_for(scheduler_of(self.subject), self.goals, self.uses)
         return cut_for(scheduler_of(self.subject), self.goals)
 
@@ -91,7 +123,7 @@ class Subsystem:
     def demands(self) -> list[tuple[Operation, Operation]]:
         if self.kind == "all":
             return []
-        return ordering_of(self.subject).demands(self.about, rising=self.kind == "start")
+        return dependencies_of(self.subject).demands(self.about, rising=self.kind == "start")
 
     @cached_property
     def tasks(self) -> Mapping[Operation, str]:
@@ -115,7 +147,7 @@ class Subsystem:
                 return problems.takeover(self.subject, self.resource)
             case "race":
                 return problems.race(self.subject, self.about)
-            case "crash" | "beside":
+            case "crash" | "beside" | "rivals":
                 placement = spec.LimitedPlacement if self.cut.is_limited else spec.Placement
                 return SpecProblem((placement,), self.cut.sizes, self.cut.constants)
             case "outage":
@@ -125,6 +157,9 @@ class Subsystem:
                 return SpecProblem((failure,), self.cut.sizes, self.failures.constants)
             case "failback":
                 return self._failback()
+            case "follow":
+                constants = self.follower.constants
+                return SpecProblem((spec.Following,), {"Host": [*constants["score"]]}, constants)
             case "start" | "stop" | "all":
                 return self._transition()
             case _:

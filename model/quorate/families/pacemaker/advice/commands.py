@@ -13,7 +13,14 @@ from typing import Any, TypeAlias, TypeVar
 from xml.sax.saxutils import quoteattr
 
 from quorate.checker.family import ByHand, Command, Commands, Edit
-from quorate.families.pacemaker.config import INFINITY, Colocation, Config, Location, Order
+from quorate.families.pacemaker.config import (
+    INFINITY,
+    Colocation,
+    Config,
+    Location,
+    Order,
+    Primitive,
+)
 from quorate.families.pacemaker.fencing.config import FenceDevice, FenceLevel
 from quorate.families.pacemaker.listing import constraint_line
 
@@ -124,6 +131,27 @@ def set_meta(resource: str, name: str, old: str, new: str) -> Commands:
         for value in (new, old)
     )
     return steps(make, undo)
+
+
+def set_parameter(member: Primitive, name: str, placeholder: str) -> Commands:
+    own = shlex.quote(member.name)
+    make, undo = (
+        _either(
+            f"resource update {own} {name}={value}", f"crm resource param {own} set {name} {value}"
+        )
+        for value in (placeholder, shlex.quote(member.parameter(name)))
+    )
+    return steps(make, undo)
+
+
+def set_score(colocation: Colocation, score: int) -> Commands:
+    """Neither pcs nor crmsh can change a score without removing the constraint for a moment."""
+
+    def setting(value: int) -> Steps:
+        xml = f'<rsc_colocation id={quoteattr(colocation.id)} score="{value}"/>'
+        return [Command(f"cibadmin --modify --xml-text {shlex.quote(xml)}")]
+
+    return steps(setting(score), setting(colocation.score))
 
 
 def _assignments(values: Mapping[str, str]) -> str:

@@ -1,5 +1,6 @@
 """The changes that `advise` tries."""
 
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
@@ -8,11 +9,23 @@ from quorate.checker.family import Edit
 from quorate.families.corosync.advice import quorum_edits
 from quorate.families.pacemaker.advice import commands, fencing
 from quorate.families.pacemaker.advice.commands import constraints, edit, free_id, swapped
-from quorate.families.pacemaker.config import Colocation, Config, Order, Primitive, Resource, Role
-from quorate.families.pacemaker.ordering import Need, Operation, closure, ordering_of
+from quorate.families.pacemaker.config import (
+    INFINITY,
+    Colocation,
+    Config,
+    Order,
+    Primitive,
+    Resource,
+    Role,
+)
+from quorate.families.pacemaker.dependencies import Need, dependencies_of
+from quorate.families.pacemaker.fencing.notes import some_of
+from quorate.families.pacemaker.followers import follower_of
+from quorate.families.pacemaker.ordering import Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.rivals import Rivalry, rivalries_of
 from quorate.families.pacemaker.units import Key, key_of
-from quorate.text import written
+from quorate.text import enumerated, written
 
 _MOST_IN_ONE = 20
 
@@ -41,7 +54,7 @@ def edits_of(config: Config) -> Iterator[Edit[Config]]:
 
 
 def _corrections(config: Config) -> Iterator[Edit[Config]]:
-    for edits in (_options, _leftovers, fencing.corrections, _missing_constraints):
+    for edits in (_options, _leftovers, fencing.corrections, _copies, _missing_constraints):
         yield from edits(config)
 
 
@@ -89,6 +102,57 @@ def _leftovers(config: Config) -> Iterator[Edit[Config]]:
             )
 
 
+def _copies(config: Config) -> Iterator[Edit[Config]]:
+    """Give each copy of a resource its own device and address, which the user fills in."""
+    by_resource = defaultdict[str, list[Rivalry]](list)
+    for rivalry in rivalries_of(config):
+        if rivalry.is_certain:
+            by_resource[config.resource[rivalry.second.primitive].name].append(rivalry)
+    for rivalries in by_resource.values():
+        changed, decisions, parts = config, [], []
+        for _, key, (thing, parameter, _), _ in rivalries:
+            member, new = changed.primitive[key.primitive], f"<{parameter}-of-{key.primitive}>"
+            fields = {
+                field: tuple((name, new if name == parameter else old) for name, old in pairs)
+                for field, pairs in (
+                    ("parameters", member.parameters),
+                    ("agent_parameters", member.agent_parameters),
+                )
+            }
+            changed = replace(changed, resources=_with_member(changed, member, **fields))
+            decisions.append(f"{written(member.name)} its own {thing.noun}")
+            parts.append(commands.set_parameter(member, parameter, new))
+        yield edit(changed, f"give {enumerated(decisions)}", *parts)
+
+
+def precautions_of(config: Config) -> Iterator[tuple[Edit[Config], str]]:
+    """Yield the edits that make resources follow their primaries, with the reason.
+
+    The score stays finite, because a mandatory colocation would also stop the resource whenever
+    its primary runs nowhere.
+    """
+    changed, decisions, parts = config, [], []
+    for follower in filter(None, (follower_of(config, r) for r in config.resources)):
+        old, scores = follower.colocation, follower.scores.values()
+        against = follower.stickiness + max(scores) - min(scores)
+        if old.score <= against < INFINITY // 2 and _is_pair(config, old.id):
+            new = replace(old, score=2 * against)
+            changed = replace(changed, colocations=swapped(changed.colocations, old, new))
+            decisions.append(f"raise the score of {written(old.id)} to {new.score}")
+            parts.append(commands.set_score(old, new.score))
+        elif old.score <= follower.stickiness:
+            for member in follower.members:
+                changed = replace(changed, resources=_with_member(changed, member, stickiness=0))
+                stickiness = str(scheduler_of(config).stickiness(member))
+                parts.append(commands.set_meta(member.name, "resource-stickiness", stickiness, "0"))
+            decisions.append(
+                f"set the resource-stickiness of {some_of([m.name for m in follower.members])} to 0"
+            )
+    if decisions:
+        reason = "the colocation score must outweigh the stickiness"
+        yield edit(changed, enumerated(decisions), *parts), reason
+
+
 def _without(config: Config, name: str) -> Edit[Config]:
     removal = commands.remove_constraint(next(c for c in constraints(config) if c.id == name))
     fields = {
@@ -105,15 +169,14 @@ def _is_pair(config: Config, name: str) -> bool:
 
 def _missing_constraints(config: Config) -> Iterator[Edit[Config]]:
     ordering, scheduler = ordering_of(config), scheduler_of(config)
-    for need in (need for resource in config.resources for need in ordering.needs_of(resource)):
+    for need in (
+        need for resource in config.resources for need in dependencies_of(config).needs_of(resource)
+    ):
         user, provider = config.resource[need.user], config.resource[need.provider.primitive]
         start, used = Operation(need.user, "start"), key_of(config, need.provider)
         if user is provider:
             continue
-        starts_after = need.provider in closure([start], ordering.before)
-        if not (
-            starts_after and start.inverse in closure([need.provider.inverse], ordering.before)
-        ):
+        if not ordering.starts_and_stops_around(need.provider, start):
             yield _ordered(config, need, user, provider)
         if used not in closure([Key(need.user)], lambda key: scheduler.units[key].follows):
             is_everywhere = scheduler.units[used].instances == len(config.nodes)

@@ -99,7 +99,6 @@ def convert(
             priority_fencing_delay=options.value("priority-fencing-delay", 0),
             has_priorities=any(priority > 0 for priority in reader.priorities.values()),
             priorities=reader.priorities,
-            addresses=reader.addresses,
             unmonitored=frozenset(reader.unmonitored),
             shutdown_lock=may_lock or options.flag("shutdown-lock"),
             concurrent_fencing=timers.fences_concurrently(options),

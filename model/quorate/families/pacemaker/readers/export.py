@@ -5,7 +5,7 @@ from importlib import resources
 
 from quorate.families.corosync.settings import export_program
 from quorate.families.pacemaker import settings
-from quorate.families.pacemaker.addresses import ADDRESS_PARAMETERS
+from quorate.families.pacemaker.agents import AGENTS
 from quorate.families.pacemaker.config import PARAMETERS
 from quorate.families.pacemaker.fencing.settings import PARAMETERS_READ, SBD_VARIABLES_READ
 from quorate.families.pacemaker.readers.attributes import ATTRIBUTE_PARAMETERS
@@ -34,7 +34,7 @@ def export_script() -> str:
             "rep_mode",
             "ignore_missing_notifications",
             *ATTRIBUTE_PARAMETERS,
-            *set(ADDRESS_PARAMETERS.values()),
+            *{name for agent in AGENTS.values() for name in agent.parameters},
         ),
         "STATUS": _STATUS.split(),
         "SBD_VARIABLES": SBD_VARIABLES_READ,

@@ -22,6 +22,7 @@ from quorate.families.corosync.settings import default
 from quorate.families.kit.cluster import Now
 from quorate.families.kit.supplement import KEYS, Table
 from quorate.families.kit.value_types import AddNote
+from quorate.families.pacemaker.agents import address_of
 from quorate.families.pacemaker.config import Config, UnmodelledForResources
 from quorate.families.pacemaker.fencing.config import Doubt, Sbd
 from quorate.families.pacemaker.fencing.rules import Fencing
@@ -281,13 +282,14 @@ def _with_idle(cib: Cib, config: Config, nodes: list[CibNode], status: Status | 
 
 def _taken_addresses(config: Config, known: Addresses, file: Place) -> Iterator[Note]:
     """Yield a note for each virtual address that is a node's own (rule P13)."""
-    for name, address in config.addresses.items():
-        if node := known.permanent_owner(address, config.corosync):
+    for name, member in config.primitive.items():
+        address = address_of(member)
+        if address and (node := known.permanent_owner(address, config.corosync)):
             text = (
                 f"the virtual address of {written(name)} is {written(node)}'s own address, which "
                 "that node loses when the resource stops there; use an unused address"
             )
-            place = config.primitive[name].place or file
+            place = member.place or file
             yield Note(NoteKind.WARNING, place, text, id="address-of-node")
 
 

@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import get_args
 
 from quorate.checker.notes import NoteKind
-from quorate.families.pacemaker.addresses import ADDRESS_PARAMETERS
+from quorate.families.pacemaker.agents import AGENTS, Agent
 from quorate.families.pacemaker.config import (
     INFINITY,
     PARAMETERS,
@@ -38,7 +38,7 @@ class ResourceReader:
     """Reads the resources in a CIB. `cluster` has the cluster options. The other fields are filled
     by `read`: `aliases` has the bundle of each primitive in one, `derived` the primitives of each
     template, `priorities` those whose priority is not 0, `unmonitored` those without a monitor,
-    `addresses` the virtual IP addresses, and `rep_modes` that parameter of the pgsql agent."""
+    and `rep_modes` that parameter of the pgsql agent."""
 
     cib: Cib
     nodes: Sequence[CibNode]
@@ -48,7 +48,6 @@ class ResourceReader:
     derived: dict[str, list[str]] = field(default_factory=dict)
     priorities: dict[str, int] = field(default_factory=dict)
     unmonitored: set[str] = field(default_factory=set)
-    addresses: dict[str, str] = field(default_factory=dict)
     rep_modes: dict[str, str] = field(default_factory=dict, kw_only=True)
     attributes: AgentAttributes = field(default_factory=AgentAttributes)
     _placement_priorities: dict[str, int] = field(default_factory=dict)
@@ -197,8 +196,12 @@ class ResourceReader:
         values = {key: parameters.text(key) for key in sorted(kept) if not is_device}
         if kind[2] == "ethmonitor":
             values["name"] = ethmonitor_attribute(parameters)
-        if address := settings.get(ADDRESS_PARAMETERS.get(kind[2], "")):
-            self.addresses[name] = address.value
+        # A value that depends on a rule, such as an address for each site, decides no placement.
+        agent_values = {
+            key: settings[key].value.strip()
+            for key in AGENTS.get(kind[2], Agent()).parameters
+            if key in settings
+        }
         if (mode := settings.get("rep_mode")) and not mode.doubt:
             self.rep_modes[name] = mode.value
         if priority := meta.value("priority"):
@@ -214,7 +217,7 @@ class ResourceReader:
         return Primitive(
             name,
             agent,
-            tuple((key, _without_password(value)[:1000]) for key, value in values.items()),
+            _stored(values),
             target_role=role,
             is_managed=meta.flag("is-managed") and not meta.flag("maintenance"),
             stickiness=meta.value("resource-stickiness"),
@@ -228,6 +231,7 @@ class ResourceReader:
             promoted_on=tuple(n.name for n in self.nodes if n.roles.get(name) == "Promoted"),
             promotion_scores=tuple((node, score) for node, score in scores if score is not None),
             utilization=cib.utilization(own) if self.uses_utilization else (),
+            agent_parameters=_stored(agent_values),
             place=cib.place(element),
         )
 
@@ -358,6 +362,10 @@ class ResourceReader:
         options = cib.known(OPERATION_ATTRIBUTES, settings, name, name)
         on_fail: OnFail | None = options.expect("on-fail", None, *get_args(OnFail))
         return on_fail
+
+
+def _stored(values: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
+    return tuple((key, _without_password(value)[:1000]) for key, value in values.items())
 
 
 def _without_password(text: str) -> str:

@@ -23,7 +23,7 @@ from quorate.families.kit.runs import Cell, Look, Row, RunTable
 from quorate.families.kit.steps import OWN_KINDS, Undecided, count_past, titles_of
 from quorate.families.kit.takeovers import FromAnyStart
 from quorate.families.kit.what_if import course_of, next_failure, starting
-from quorate.families.pacemaker.addresses import ADDRESS_PARAMETERS
+from quorate.families.pacemaker.agents import is_address
 from quorate.families.pacemaker.claims import DEVICES_RESPOND, standbys_among
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import STYLE, causes_of
@@ -217,8 +217,7 @@ def _stranded(config: Config, course: Course, services: Sequence[Service]) -> It
     """Describe the IP addresses that may stay on a node where a clone's instance has failed."""
     for service, failure in product(services, course.failures):
         members, failed = config.resource[service.name].members, config.resource[failure.primitive]
-        is_address = all(member.type in ADDRESS_PARAMETERS for member in members)
-        if is_address and failed.clone and failure.node in service.nodes:
+        if all(map(is_address, members)) and failed.clone and failure.node in service.nodes:
             where = f"{written(failure.node)} without {written(failure.primitive)}"
             yield f"{written(service.name)} may stay on {where}"
 

@@ -23,6 +23,7 @@ from quorate.families.pacemaker.readers.scripts.shell import SHOWN_UNKNOWN
 from quorate.families.pacemaker.settings import CLUSTER_OPTIONS
 from quorate.families.pacemaker.value_types import DURATION, SCORE, is_placeholder
 
+_LINK_TIMERS = ("ping_interval=", "ping_timeout=", "pong_count=")
 _SWITCHES = ("wait_for_all", "auto_tie_breaker", "last_man_standing")
 _QUORUM = (*_SWITCHES, "last_man_standing_window")
 _TOTEM = ("token", "consensus", "join", "token_coefficient")
@@ -199,6 +200,8 @@ def _setup(build: Build, words: list[str], flags: Mapping[str, str]) -> None:
             build.set_corosync("totem", {"transport": "".join(rest[:1])})
         elif keyword in {"totem", "quorum"}:
             _set_options(build, keyword, pairs(rest))
+        elif keyword == "link" and any(word.startswith(_LINK_TIMERS) for word in rest):
+            raise Unread("sets the ping timers of a link")
     for section, keys in (("quorum", _QUORUM), ("totem", _TOTEM)):
         _set_options(
             build, section, {key: flags[f"--{key}"] for key in keys if f"--{key}" in flags}

@@ -1,0 +1,251 @@
+"""What the resources of each known agent use and provide (rules U).
+
+The dependencies between resources, the conflicts over one disk or address, and the places where a
+resource keeps its data all follow from this table.
+"""
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from ipaddress import ip_address
+from pathlib import PurePosixPath
+from typing import Literal, NamedTuple, TypeAlias
+
+from quorate.families.pacemaker.config import PING_AGENTS, Action, Primitive
+from quorate.families.pacemaker.value_types import TRUE
+from quorate.text import written
+
+Kind: TypeAlias = Literal[
+    "address", "network", "lock", "monitor", "stateless", "volume", "mirror", "service"
+]
+NETWORK: frozenset[Kind] = frozenset({"address", "network"})
+HELPERS: frozenset[Kind] = NETWORK | {"lock", "monitor"}
+"""The kinds that are known to need no disk."""
+
+_HIDDEN = "removed"
+"""What the export scripts of earlier releases write in place of a value that they do not know."""
+_PATHS = ("datadir", "pgdata", "nfs_shared_infodir", "directory")
+_SHAREABLE = {"gfs2", "ocfs2", "gfs", "gpfs", "vxfs", "acfs", "cvfs", "iso9660", "udf", "none"}
+
+
+class Thing(NamedTuple):
+    """Something that resources provide, use or own. Without a `name`, it is any of its kind."""
+
+    noun: str
+    name: str = ""
+
+    def __str__(self) -> str:
+        return f"the {self.noun} {written(self.name)}" if self.name else f"the {self.noun}"
+
+
+DRBD_DEVICE = Thing("DRBD device")
+DLM = Thing("lock manager DLM")
+_LVM_LOCKS = Thing("lock manager of LVM")
+_O2CB = Thing("cluster stack of OCFS2")
+
+
+class Provides(NamedTuple):
+    """The `thing` is available on a node once the resource has completed the `action` there."""
+
+    thing: Thing
+    action: Action = "start"
+
+
+class Uses(NamedTuple):
+    """The resource needs the first of the `things` that a resource provides, for a `reason`.
+
+    Unless the thing `is_required`, it is normal that no resource provides it.
+    """
+
+    things: tuple[Thing, ...]
+    reason: str
+    is_required: bool = False
+
+
+class Owns(NamedTuple):
+    """After the `action`, no other node may use the `thing`, which the `parameter` names."""
+
+    thing: Thing
+    parameter: str
+    action: Action = "start"
+
+
+Fact: TypeAlias = Provides | Uses | Owns
+
+
+def _paths(member: Primitive) -> Iterator[Fact]:
+    """Any agent may name its data directory."""
+    for path in filter(None, map(member.parameter, _PATHS)):
+        own = PurePosixPath(path)
+        folders = own.parents if member.type == "Filesystem" else (own, *own.parents)
+        mounts = tuple(Thing("mount point", str(folder)) for folder in folders)
+        yield Uses(mounts, f"uses {written(path)}, which is on that file system")
+
+
+def _block_device(device: str) -> str:
+    """Return one spelling for all usual names of a block device, or "" for anything else."""
+    if match := re.fullmatch(r"(?:UUID=|-U ?|--uuid[ =]|/dev/disk/by-uuid/)(.+)", device):
+        return f"UUID={match[1].lower()}"
+    if match := re.fullmatch(r"(?:LABEL=|-L ?|--label[ =]|/dev/disk/by-label/)(.+)", device):
+        return f"LABEL={match[1]}"
+    # The device mapper doubles each hyphen of a name, so a single one ends that of the group.
+    if match := re.fullmatch(r"/dev/mapper/((?:[^-]|--)+)-([^-].*)", device):
+        return f"/dev/{match[1]}/{match[2]}".replace("--", "-")
+    return device if device.startswith("/dev/") else ""
+
+
+def _file_system(member: Primitive) -> Iterator[Fact]:
+    fstype, device = member.parameter("fstype"), _block_device(member.parameter("device"))
+    mounts = f"mounts {written(member.parameter('device'))}"
+    folders = device.split("/")[2:]
+    yield Provides(Thing("mount point", member.parameter("directory").rstrip("/")))
+    if device.startswith("/dev/drbd"):
+        resource = folders[2] if device.startswith("/dev/drbd/by-res/") else ""
+        mirror = DRBD_DEVICE._replace(name=resource)
+        yield Uses((mirror,), f"{mounts}, which is accessible only where DRBD is promoted")
+    elif len(folders) > 1:
+        group = Thing("volume group", folders[0])
+        yield Uses((group,), f"{mounts}, a logical volume in that volume group")
+    if fstype in {"gfs2", "ocfs2"}:
+        reason = f"mounts a file system of the type {fstype}, which needs a lock manager"
+        yield Uses((DLM,), reason, is_required=True)
+        if fstype == "ocfs2":
+            yield Uses((_O2CB,), reason)
+    if device and fstype not in _SHAREABLE:
+        yield Owns(Thing("device", device), "device")
+
+
+def _volume_group(member: Primitive) -> Iterator[Fact]:
+    group = Thing("volume group", member.parameter("vgname") or member.parameter("volgrpname"))
+    access, volume = member.parameter("vg_access_mode"), member.parameter("lvname")
+    is_shared = member.parameter("activation_mode") == "shared"
+    yield Provides(group)
+    if is_shared or access in {"lvmlockd", "clvmd"}:
+        reason = "activates a shared volume group, which needs a lock manager"
+        yield Uses((_LVM_LOCKS,), reason, is_required=True)
+        # With a lock manager, the volumes of one group may be active on different nodes.
+        if not is_shared and volume:
+            yield Owns(Thing("logical volume", f"{group.name}/{volume}"), "lvname")
+        elif not is_shared:
+            yield Owns(group, "vgname")
+    elif member.type == "LVM-activate" and access != _HIDDEN:
+        yield Owns(group, "vgname")
+    elif member.type == "LVM" and member.parameter("exclusive").lower() in TRUE:
+        yield Owns(group, "volgrpname")
+
+
+def _drbd(member: Primitive) -> Iterator[Fact]:
+    own = DRBD_DEVICE._replace(name=member.parameter("drbd_resource"))
+    yield Provides(DRBD_DEVICE, "promote")
+    yield Provides(own, "promote")
+    yield Owns(own, "drbd_resource", "promote")
+
+
+def _address(member: Primitive) -> Iterator[Fact]:
+    # The servers behind a load balancer share an address on purpose.
+    if member.parameter("nic") == "lo" or member.parameter("lvs_support").lower() in TRUE:
+        return
+    # A placeholder in a shared configuration does not show that two addresses are equal.
+    with suppress(ValueError):
+        address = ip_address(address_of(member).partition("/")[0])
+        yield Owns(Thing("address", str(address)), agent_of(member).parameters[0])
+
+
+@dataclass(frozen=True)
+class Agent:
+    """A resource agent. `facts` reads what one of its resources uses and provides.
+
+    `parameters` are those that are needed besides `config.PARAMETERS`.
+    """
+
+    kind: Kind = "service"
+    facts: Callable[[Primitive], Iterator[Fact]] = lambda _: iter(())
+    parameters: tuple[str, ...] = ()
+
+
+def _owner(kind: Kind, noun: str, parameter: str) -> Agent:
+    def facts(member: Primitive) -> Iterator[Fact]:
+        yield Owns(Thing(noun, member.parameter(parameter)), parameter)
+
+    return Agent(kind, facts, (parameter,))
+
+
+def _lock_manager(thing: Thing) -> Agent:
+    def facts(_: Primitive) -> Iterator[Fact]:
+        yield Provides(thing)
+        if thing != DLM:
+            yield Uses((DLM,), "takes its locks from the DLM")
+
+    return Agent("lock", facts)
+
+
+def _each(names: str, agent: Agent) -> dict[str, Agent]:
+    return dict.fromkeys(names.split(), agent)
+
+
+AGENTS: Mapping[str, Agent] = {
+    **_each("IPaddr IPaddr2", Agent("address", _address, ("ip", "nic", "lvs_support"))),
+    "IPv6addr": Agent("address", _address, ("ipv6addr", "nic")),
+    **_each("aws-vpc-move-ip awsvip awseip azure-lb aliyun-vpc-move-ip", Agent("address")),
+    **_each(
+        "gcp-vpc-move-ip gcp-vpc-move-vip gcp-vpc-move-route powervs-move-ip", Agent("address")
+    ),
+    **_each("IPsrcaddr Route SendArp portblock VIPcheck MailTo", Agent("network")),
+    **_each("controld dlm", _lock_manager(DLM)),
+    **_each("lvmlockd clvm clvmd", _lock_manager(_LVM_LOCKS)),
+    "o2cb": _lock_manager(_O2CB),
+    "cmirrord": Agent("lock"),
+    **dict.fromkeys(PING_AGENTS, Agent("monitor")),
+    **_each("ethmonitor attribute ClusterMon SysInfo SAPHanaTopology", Agent("monitor")),
+    **_each("azure-events azure-events-az", Agent("monitor")),
+    **_each("Dummy Stateful Delay haproxy", Agent("stateless")),
+    "Filesystem": Agent("volume", _file_system),
+    "LVM": Agent("volume", _volume_group),
+    "LVM-activate": Agent("volume", _volume_group, ("vg_access_mode", "lvname")),
+    "ZFS": _owner("volume", "pool", "pool"),
+    "iscsi": Agent("volume"),
+    "drbd": Agent("mirror", _drbd),
+    "Raid1": Agent("mirror"),
+    "VirtualDomain": _owner("service", "virtual machine", "config"),
+}
+
+
+def agent_of(member: Primitive) -> Agent:
+    """An agent that the table lacks is a service, which may keep its data anywhere."""
+    return AGENTS.get(member.type, Agent())
+
+
+def _facts(member: Primitive) -> Iterator[Fact]:
+    if member.target_role != "Stopped":
+        yield from agent_of(member).facts(member)
+        yield from _paths(member)
+
+
+def provided_by(member: Primitive) -> list[Provides]:
+    return [fact for fact in _facts(member) if isinstance(fact, Provides)]
+
+
+def used_by(member: Primitive) -> list[Uses]:
+    return [fact for fact in _facts(member) if isinstance(fact, Uses)]
+
+
+def owned_by(member: Primitive) -> list[Owns]:
+    owned = (fact for fact in _facts(member) if isinstance(fact, Owns))
+    return [fact for fact in owned if fact.thing.name not in {"", _HIDDEN}]
+
+
+def is_address(member: Primitive) -> bool:
+    return agent_of(member).kind == "address"
+
+
+def address_of(member: Primitive) -> str:
+    """Return the IP address that the primitive adds to its node, or "" if it adds none."""
+    return member.parameter("ip") or member.parameter("ipv6addr")
+
+
+def uses_locks(member: Primitive) -> bool:
+    """Whether the resource is or uses a lock manager, through which several nodes share a disk."""
+    agent = agent_of(member)
+    needs_manager = any(isinstance(fact, Uses) and fact.is_required for fact in agent.facts(member))
+    return agent.kind == "lock" or needs_manager

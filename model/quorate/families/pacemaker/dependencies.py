@@ -1,0 +1,175 @@
+"""Which resource needs which, from what their agents use and provide (rules U2 to U4)."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property, lru_cache
+from itertools import product
+
+from quorate.families.pacemaker.agents import (
+    DRBD_DEVICE,
+    HELPERS,
+    Thing,
+    Uses,
+    agent_of,
+    provided_by,
+    used_by,
+)
+from quorate.families.pacemaker.config import (
+    INFINITY,
+    Colocation,
+    Config,
+    Primitive,
+    Resource,
+)
+from quorate.families.pacemaker.ordering import RISING, Operation, closure, ordering_of
+
+
+@dataclass(frozen=True)
+class Need:
+    """The primitive `user` works only after `provider`, for a `reason`, and on the same node."""
+
+    user: str
+    provider: Operation
+    reason: str
+
+
+def _may_use_a_disk(member: Primitive) -> bool:
+    is_helper = member.is_fence_device or agent_of(member).kind in HELPERS
+    return member.target_role != "Stopped" and not is_helper
+
+
+@lru_cache(maxsize=8)
+def dependencies_of(config: Config) -> "Dependencies":
+    return Dependencies(config)
+
+
+@dataclass(frozen=True)
+class Dependencies:
+    config: Config
+
+    def needs_of(self, resource: Resource) -> list[Need]:
+        """Return the dependencies of the resource's members (rules U2 to U4)."""
+        needs = [need for member in resource.members for need in self._declared_needs(member)]
+        return [*needs, *self._mirror_needs(resource, needs)]
+
+    def unprovided(self, member: Primitive) -> Iterator[Uses]:
+        """Yield what the primitive requires, although no enabled resource provides it."""
+        for uses in used_by(member):
+            if uses.is_required and self._providers.keys().isdisjoint(uses.things):
+                yield uses
+
+    @cached_property
+    def _providers(self) -> Mapping[Thing, set[Operation]]:
+        providers = defaultdict[Thing, set[Operation]](set)
+        for name, member in self.config.primitive.items():
+            for thing, action in provided_by(member):
+                if action == "start" or self.config.resource[name].is_promotable:
+                    providers[thing].add(Operation(name, action))
+        return dict(providers)
+
+    def _declared_needs(self, user: Primitive) -> Iterator[Need]:
+        for things, reason, _ in used_by(user):
+            candidates = next(filter(None, map(self._providers.get, things)), set[Operation]())
+            for provider in self._only(user, candidates):
+                yield Need(user.name, provider, reason)
+
+    def _mirror_needs(self, resource: Resource, declared: Sequence[Need]) -> Iterator[Need]:
+        """A resource that must run with DRBD uses its device, even if no parameter says so (U3)."""
+        mirrors = self._providers.get(DRBD_DEVICE, set())
+        known = [need for need in declared if need.provider in mirrors]
+        for name, mirror in self._beside_mirrors.get(resource.name, ()):
+            if any(need.provider == mirror for need in known):
+                continue
+            # The later members of a group wait for the first.
+            for user in self.config.members(name):
+                has_mirror = any(need.user == user.name for need in known)
+                if _may_use_a_disk(user) and not has_mirror:
+                    reason = (
+                        "must run with DRBD, whose device is accessible only where it is promoted"
+                    )
+                    yield Need(user.name, mirror, reason)
+                    break
+
+    @cached_property
+    def _beside_mirrors(self) -> Mapping[str, Collection[tuple[str, Operation]]]:
+        """For each resource, its colocated parts and the promotions of DRBD that they run with."""
+        config, found = self.config, defaultdict[str, dict[tuple[str, Operation], None]](dict)
+        for mirror in sorted(self._providers.get(DRBD_DEVICE, ())):
+            for name in self._colocated_with(mirror):
+                found[config.resource[name].name][name, mirror] = None
+        return found
+
+    def _colocated_with(self, mirror: Operation) -> Iterator[str]:
+        """Yield the name of each resource or group member that must run with the promoted DRBD."""
+        top, ordering = self.config.resource, ordering_of(self.config)
+        clone, direct = top[mirror.primitive], []
+        for colocation in self._mandatory.get(clone.name, ()):
+            follower, role = top[colocation.resource], colocation.primary_role
+            # A clone that runs beside every instance cannot be meant to use the device.
+            has_volume = any(agent_of(member).kind == "volume" for member in follower.members)
+            if role == "Promoted" or (role == "Started" and (has_volume or not follower.clone)):
+                direct.append(colocation)
+        for colocation in closure(direct, self._passed_on):
+            if colocation.role == "Started" and top[colocation.resource] is not clone:
+                yield colocation.resource
+        for colocation in self.config.colocations:
+            is_reversed = top[colocation.resource] is clone and colocation.role == "Promoted"
+            if is_reversed and colocation.score >= INFINITY and not top[colocation.primary].clone:
+                # If the promotion waits for the other resource, the dependency is the other way.
+                start = ordering.beginning_of(colocation.primary, "start")
+                if start not in closure([mirror], ordering.before):
+                    yield colocation.primary
+
+    def _passed_on(self, earlier: Colocation) -> list[Colocation]:
+        """Return the colocations that continue one through its resource set or through an address.
+
+        The followers of any other resource may need that resource, and not its primary.
+        """
+        between = self.config.resource[earlier.resource]
+        is_helper = not any(map(_may_use_a_disk, between.members))
+        onward = self._mandatory.get(between.name, ())
+        return [later for later in onward if is_helper or later.id == earlier.id]
+
+    @cached_property
+    def _mandatory(self) -> Mapping[str, list[Colocation]]:
+        """The mandatory colocations with each resource as their primary."""
+        by_primary = defaultdict(list)
+        for colocation in self.config.colocations:
+            if colocation.score >= INFINITY:
+                by_primary[self.config.resource[colocation.primary].name].append(colocation)
+        return by_primary
+
+    def _only(self, user: Primitive, candidates: set[Operation]) -> set[Operation]:
+        """Pick the sole candidate, or the only one that a group or constraint links to the user."""
+        if len(candidates) > 1:
+            own = self.config.resource[user.name].name
+            linked = (self.config.resource[name] for name in (own, *self._links.get(own, ())))
+            names = {member.name for resource in linked for member in resource.members}
+            candidates = {candidate for candidate in candidates if candidate.primitive in names}
+        return candidates if len(candidates) == 1 else set()
+
+    @cached_property
+    def _links(self) -> Mapping[str, set[str]]:
+        config, links = self.config, defaultdict[str, set[str]](set)
+        pairs = [(order.first, order.then) for order in config.orders]
+        pairs += [(c.resource, c.primary) for c in config.colocations if c.score > 0]
+        for pair in pairs:
+            one, other = (config.resource[name].name for name in pair)
+            links[one].add(other)
+            links[other].add(one)
+        return links
+
+    def demands(self, name: str, *, rising: bool) -> list[tuple[Operation, Operation]]:
+        """Return the pairs of operations that must run in order when a resource starts or stops.
+        They come from its dependencies, its mandatory order constraints and its group."""
+        resource = self.config.resource[name]
+        pairs = [(n.provider, Operation(n.user, "start")) for n in self.needs_of(resource)]
+        for member, action in product(resource.members, RISING):
+            for wait in ordering_of(self.config).waits.get(Operation(member.name, action), ()):
+                is_for_another = wait.first.action in RISING and wait.first.primitive != member.name
+                is_one_way = wait.order is not None and not wait.order.symmetrical
+                if wait.is_mandatory and is_for_another and (rising or not is_one_way):
+                    pairs.append((wait.first, wait.then))
+        pairs = [*dict.fromkeys(pairs)]
+        return pairs if rising else [(then.inverse, first.inverse) for first, then in pairs]
