@@ -7,7 +7,9 @@ from quorate.families.corosync.family import Corosync
 
 _NODE = r"node \{\n[^}]*\}\n"
 _DEVICE = r"device \{\n[^}]*\}\n\}\n"
-_WITHOUT_EDIT = "Apply the|Stop corosync|Install|Log in|Make sure|pcs cluster (sync|reload)"
+_WITHOUT_EDIT = (
+    "Apply the|Stop corosync|Install|Log in|Make sure|Wait until|pcs cluster (sync|reload)"
+)
 
 
 def node(number, links, name=""):
@@ -18,6 +20,11 @@ def node(number, links, name=""):
 def device(options="", algorithm="ffsplit", host="127.0.9.9"):
     net = f"net {{\nhost: {host}\nalgorithm: {algorithm}\n}}\n"
     return f"device {{\nmodel: net\nvotes: 1\n{options}\n{net}}}\n"
+
+
+def interface(link, **settings):
+    lines = "".join(f"knet_{key}: {value}\n" for key, value in settings.items())
+    return f"interface {{\nlinknumber: {link}\n{lines}}}\n"
 
 
 def conf(nodes=3, totem="", quorum="", links=(0,)):

@@ -81,7 +81,6 @@ def _token_edit(cluster: Cluster, tool: Tool, token: int) -> Edit[Cluster]:
         return Edit(cluster, "")
     change = enumerated([f"{path} to {new}" for path, (_, new) in values.items()])
     back = enumerated([f"{path} to {old}" for path, (old, _) in values.items()])
-    make, undo = (_by_hand(f"set {text}", tool) for text in (change, back))
     changed = replace(
         cluster,
         places={**dict.fromkeys(values, Place("corosync.conf")), **cluster.places},
@@ -89,7 +88,22 @@ def _token_edit(cluster: Cluster, tool: Tool, token: int) -> Edit[Cluster]:
         consensus_ms=consensus,
         token_coefficient_ms=coefficient,
     )
-    return Edit(changed, f"set {change}", Commands(make=tuple(make), undo=tuple(undo)))
+    make = (*_by_hand(f"set {change}", tool), *_renew_pings(cluster, tool, effective))
+    undo = (*_by_hand(f"set {back}", tool), *_renew_pings(changed, tool, cluster.token_ms))
+    return Edit(changed, f"set {change}", Commands(make=make, undo=undo))
+
+
+def _renew_pings(cluster: Cluster, tool: Tool, new_token_ms: int) -> _Steps:
+    """Return the steps that must follow a reload which changes the effective token (rule T9)."""
+    if cluster.transport != "knet" or new_token_ms >= cluster.token_ms:
+        return []
+    # Proxmox VE reloads in the background, and the second reload must not overtake the first.
+    wait = ByHand(
+        "Wait until corosync-cmapctl -g runtime.config.totem.token shows the shorter token. "
+        "Only a second reload adapts knet's ping timers to it"
+    )
+    reload = "corosync-cfgtool -R" if tool == "pvecm" else "pcs cluster reload corosync"
+    return [wait, Command(reload)]
 
 
 def _by_hand(what: str, tool: Tool, *, restart: bool = False) -> _Steps:
@@ -224,7 +238,8 @@ def _nodes(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
         fields = {"nodes": nodes, "two_node": False, "token_ms": token}
         if "totem.consensus" not in cluster.places:
             fields["consensus_ms"] = token * 6 // 5
-        yield decision, fields, add, [Command(remove)]
+        renew = _renew_pings(replace(cluster, token_ms=token), tool, cluster.token_ms)
+        yield decision, fields, add, [Command(remove), *renew]
 
 
 def _link_numbers(cluster: Cluster) -> list[int]:

@@ -50,7 +50,8 @@ NOTES = {
     "slow-membership": NoteType(
         "`token` and `consensus` add up to 45 s or more, so healthy nodes may self-fence.",
         Undecided(FAILOVER, "a new membership forms before any watchdog expires"),
-        "Lower `token`, `token_coefficient` or `consensus` in corosync.conf.",
+        "Lower `token`, `token_coefficient` or `consensus` in corosync.conf. Once corosync has "
+        "reloaded the file, run `corosync-cfgtool -R` to renew knet's ping timers.",
     ),
     "long-qdevice-wait": NoteType(
         "corosync may wait 50 s or more for the QDevice, so healthy nodes may self-fence.",

@@ -33,7 +33,8 @@ TIMERS = (
     TimerRule(
         id="slow-membership",
         inequalities=_membership,
-        consequence=f"{_RESETS}; lower token, token_coefficient or consensus",
+        consequence=f"{_RESETS}; lower token, token_coefficient or consensus, and reload a "
+        "second time with corosync-cfgtool -R",
         source="docs/sources/proxmox.md, rule W9",
     ),
     TimerRule(
