@@ -1,10 +1,12 @@
 """The interruption that corosync rides out without evicting a node (rule T5)."""
 
+from collections.abc import Iterator
 from math import inf
 
 from quorate.checker.interruptions import Detection, Tolerance, Trigger
 from quorate.families.corosync.config import Cluster
 from quorate.families.corosync.settings import default
+from quorate.families.corosync.timers import knet_links, ping_settings
 from quorate.families.corosync.waits import NO_TOKEN
 
 _PONGS, _KNET_TICK, _ARP_RETRY = 3, 0.2, 1
@@ -34,9 +36,18 @@ def tolerance(cluster: Cluster, prescribed_ms: int = 0) -> Tolerance:
         cluster.places.get("totem.token"),
         detection=Detection(token, usual, in_guides),
     )
-    reasons = (
-        f"quorate does not know how {key} affects the detection" for key in cluster.tuned_timers
-    )
+    tuned = (*cluster.tuned_timers, *_tuned_pings(cluster))
+    reasons = (f"quorate does not know how {key} affects the detection" for key in tuned)
     is_known = cluster.version or "totem.token" in cluster.places
     conditions = () if is_known else ("corosync is 3.1 or later, where the default token is 3 s",)
     return Tolerance((eviction,), next(reasons, ""), conditions=conditions)
+
+
+def _tuned_pings(cluster: Cluster) -> Iterator[str]:
+    """Yield the settings of links that depart from what rule T5 assumes."""
+    usual = ping_settings({}, cluster.token_ms)
+    for link in knet_links(cluster):
+        own = ping_settings(link, cluster.token_ms)
+        yield from (k for k in ("knet_pong_count", "knet_ping_interval") if own[k] != usual[k])
+        if own["knet_ping_timeout"] <= own["knet_ping_interval"]:
+            yield "knet_ping_timeout"

@@ -58,7 +58,7 @@ NOTES = {
     "slow-link-detection": NoteType(
         "knet notices a dead link only after the token has expired.",
         NoEffect("each property names the network faults that it covers, whatever causes them"),
-        "Remove `knet_ping_timeout` and `knet_ping_interval`.",
+        "Remove `knet_ping_timeout`, `knet_ping_interval` and `knet_pong_count`.",
     ),
     "unstable-ring": NoteType(
         "corosync waits longer between two messages than the timeout for those messages allows.",

@@ -178,6 +178,7 @@ SETTINGS = SettingsTable[Literal["all"]](
         Default("totem.token", "1000", until=(3, 1)),
         Default("totem.token", "3000", since=(3, 1)),
         Default("totem.token_coefficient", "650"),
+        Default("totem.interface.knet_pong_count", "2"),
     ),
 )
 

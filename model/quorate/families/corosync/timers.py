@@ -1,16 +1,19 @@
 """The timers of corosync that must fit together."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from itertools import product
+from typing import TypeAlias
 
+from quorate.errors import Place
 from quorate.families.corosync.config import Cluster
 from quorate.families.corosync.settings import default
 from quorate.families.kit.timers import Duration, Inequality, Timer, TimerRule
 
 MINOR_TIMERS = {
     *("hold", "token_retransmit", "send_join"),
-    *("knet_ping_interval", "knet_ping_timeout"),
+    *("knet_ping_interval", "knet_ping_timeout", "knet_pong_count"),
 }
+_Link: TypeAlias = Mapping[str, tuple[int, Place]]
 
 
 def after_membership(cluster: Cluster, *waits: tuple[str, float]) -> Duration:
@@ -47,20 +50,45 @@ def _below(cluster: Cluster, keys: str, limit: str, limit_ms: int) -> Iterator[I
             yield Inequality(Duration(key, time / 1000), Duration(limit, limit_ms / 1000), place)
 
 
+def knet_links(cluster: Cluster) -> list[_Link]:
+    """Return the written settings of each knet link that has any."""
+    return [*filter(None, cluster.minor_timers[1:])] if cluster.transport == "knet" else []
+
+
+def ping_settings(link: _Link, token_ms: int) -> dict[str, int]:
+    """Return a link's settings, with those that corosync derives from the token (rule T7)."""
+    written = {key: value for key, (value, _) in link.items()}
+    pong_count = written.get("knet_pong_count", int(default("totem.interface.knet_pong_count")))
+    return {
+        "knet_pong_count": pong_count,
+        "knet_ping_interval": token_ms // (2 * pong_count),
+        "knet_ping_timeout": token_ms // pong_count,
+    } | written
+
+
+def _ping_timer(link: _Link, key: str, token_ms: int) -> Duration:
+    name = key if key in link else f"the derived {key}"
+    return Duration(name, ping_settings(link, token_ms)[key] / 1000)
+
+
+def _first_place(link: _Link, *keys: str) -> Place | None:
+    return next((link[key][1] for key in (*keys, "knet_pong_count") if key in link), None)
+
+
 def _link_fails_over_in_time(cluster: Cluster) -> Iterator[Inequality]:
-    if cluster.transport == "knet" and cluster.link_count > 1:
-        yield from _below(cluster, "knet_ping_timeout", "the effective token", cluster.token_ms)
+    token = Duration("the effective token", cluster.token_ms / 1000)
+    for link in knet_links(cluster) if cluster.link_count > 1 else ():
+        timeout = _ping_timer(link, "knet_ping_timeout", cluster.token_ms)
+        yield Inequality(timeout, token, _first_place(link, "knet_ping_timeout"))
 
 
 def _ring_is_stable(cluster: Cluster) -> Iterator[Inequality]:
     yield from _below(cluster, "hold token_retransmit", "the effective token", cluster.token_ms)
     yield from _below(cluster, "send_join", "consensus", cluster.consensus_ms)
-    for link in cluster.minor_timers[1:] if cluster.transport == "knet" else ():
-        timeout, _ = link.get("knet_ping_timeout", (cluster.token_ms // 2, None))
-        if "knet_ping_interval" in link:
-            interval, place = link["knet_ping_interval"]
-            shorter = Duration("knet_ping_interval", interval / 1000)
-            yield Inequality(shorter, Duration("knet_ping_timeout", timeout / 1000), place)
+    keys = ("knet_ping_interval", "knet_ping_timeout")
+    for link in knet_links(cluster):
+        interval, timeout = (_ping_timer(link, key, cluster.token_ms) for key in keys)
+        yield Inequality(interval, timeout, _first_place(link, *keys))
 
 
 TIMERS = (
@@ -75,7 +103,7 @@ TIMERS = (
         id="slow-link-detection",
         inequalities=_link_fails_over_in_time,
         consequence="the token can be lost before corosync switches to another link; remove "
-        "knet_ping_timeout and knet_ping_interval",
+        "knet_ping_timeout, knet_ping_interval and knet_pong_count",
         source="docs/sources/corosync.md, rule T7",
     ),
     TimerRule(

@@ -183,8 +183,10 @@ def _merged(sections: list[Settings]) -> list[Settings]:
     """Merge the sections that describe the same link or logger, as corosync does."""
     merged: dict[str, Settings] = {}
     for own in sections:
-        names = (value for key, value in own.values.items() if key.endswith(("number", ".subsys")))
-        target = merged.setdefault(next(names, "0"), Settings())
+        # corosync 3 ignores ringnumber, so such a section describes link 0.
+        name = own.parsed.get("totem.interface.linknumber", 0)
+        name = own.values.get("logging.logger_subsys.subsys", name)
+        target = merged.setdefault(str(name), Settings())
         target.parsed |= own.parsed
         target.places |= own.places
     return [*merged.values()]
@@ -225,9 +227,8 @@ def _minor_timers(section: Settings) -> dict[str, tuple[int, Place]]:
 
 
 def _tuned_timers(settings: Settings) -> Iterator[str]:
-    """Yield the settings that depart from what rule T5 assumes."""
-    of_links = ("interface.knet_ping_interval", "interface.knet_pong_count")
-    for key in ("heartbeat_failures_allowed", "hold", "token_retransmit", *of_links):
+    """Yield the settings of totem itself that depart from what rule T5 assumes."""
+    for key in ("heartbeat_failures_allowed", "hold", "token_retransmit"):
         if f"totem.{key}" in settings.places and str(settings.parsed.get(f"totem.{key}")) != "0":
             yield key
     # With fewer retransmissions than the default, an idle ring holds the token for longer.
