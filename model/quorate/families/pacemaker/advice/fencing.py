@@ -185,6 +185,11 @@ def _listed(
         )
     check = [ByHand(f"Make sure that {device.name} really powers off {node}")]
     back = list[ByHand]()
+    if device.lists_own_plug:
+        # The fencer must take the list from the CIB instead of asking the agent.
+        values |= {_LIST: " ".join(hosts), "pcmk_host_check": ""}
+        fields["lists_own_plug"] = False
+        check.append(ByHand(f"If {device.plug} is not its instance, correct the port as well"))
     if agent.host_lists:
         check.append(ByHand(f"If the plugin has its own host list, add {node} to it"))
         back.append(ByHand("Restore the plugin's own host list"))

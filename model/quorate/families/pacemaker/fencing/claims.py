@@ -6,7 +6,7 @@ from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.checker.property_types import is_covered
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
-from quorate.families.pacemaker.fencing.config import ALL, FenceDevice
+from quorate.families.pacemaker.fencing.config import ALL, Concern, FenceDevice
 from quorate.families.pacemaker.fencing.doubts import doubt_about, needed_timeout
 from quorate.families.pacemaker.fencing.lead import condition_for_winner
 from quorate.families.pacemaker.fencing.rules import BY_CHANCE, Fencing, fencing_of
@@ -24,6 +24,10 @@ _ONCE = Topic(
 _FAULTS = {f"survives-{fault}(1)": fault for fault in ("crash", "isolation", "partition")}
 DISK_IS_LOST = (
     "an isolated node also loses access to the SBD disk; otherwise it may fence the other nodes"
+)
+RECENT_GCE = (
+    "fence_gce is from fence-agents 4.17.0 or later (without pcmk_host_list, an older one may "
+    "reset the wrong machine)"
 )
 _FENCE_RACE = "the nodes can fence each other after a network partition"
 
@@ -80,17 +84,23 @@ def no_dual_activity(config: Config, resource: Resource) -> Claim:
 
 
 def with_doubt(config: Config, claim: Claim) -> Claim:
-    """The claim, with any doubt that the files raise about its fencing assumptions."""
-    scenario, doubt = claim.scenario, ""
+    """The claim, with any doubt or condition that the files raise about its fencing assumptions."""
+    scenario = claim.scenario
+    concern: Concern | None = None
     if not isinstance(scenario, PacemakerScenario):
         # A device that switches off the wrong machine is a second fault.
         is_survival = is_covered(claim.name, ("survives-*",), PROPERTIES)
         if is_survival and not claim.name.startswith("survives-witness"):
-            doubt = doubt_about(config, "quorum")
+            concern = "quorum"
     elif scenario.kind in ("takeover", "race", "crash"):
-        doubt = doubt_about(config, scenario.kind)
+        concern = scenario.kind
     elif scenario.kind == "failure" and "fences_node" in scenario.failures.failing:
-        doubt = doubt_about(config, "crash")
+        concern = "crash"
+    if concern is None:
+        return claim
+    if fencing_of(config).needs_recent_gce:
+        claim = replace(claim, unconfirmed=(*claim.unconfirmed, RECENT_GCE))
+    doubt = doubt_about(config, concern)
     return replace(claim, doubt=doubt) if doubt else claim
 
 

@@ -59,8 +59,10 @@ class FenceDevice:
     """`power_wait` is explicitly 0. Otherwise 0 stands for the agent's default."""
     plug: str = ""
     """The machine that it switches whoever the target is; several are separated by commas."""
+    lists_own_plug: bool = optional(False)
+    """`hosts` is what a recent fence_gce reports. An older one reports its whole zone (F15)."""
     plugs: tuple[tuple[str, str], ...] = ()
-    """The same for each node that has an entry in a map."""
+    """The plug of each node that has an entry in a map."""
     same_as: str = ""
     """Another device with its address, which stands for all of them. No address is stored."""
     on_node: str = ""

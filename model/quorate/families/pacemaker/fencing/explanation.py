@@ -81,7 +81,10 @@ def _fencing_event(scenario: Subsystem, step: SpecStep) -> str:
         return ""
     node = written(step.arguments["node"].name)
     target = step.arguments["target"].name if "target" in step.arguments else config.names[0]
-    devices = [written(device.name) for way in fencing.ways[target][:1] for device in way]
+    way = next(iter(fencing.ways[target]), ())
+    if step.action == "fence":
+        way = fencing.unreliable_way(target, step.arguments["node"].name) or way
+    devices = [written(device.name) for device in way]
     is_promoted = scenario.kind == "takeover" and scenario.resource.is_promotable
     start, stop = ("promotes", "demotes") if is_promoted else ("starts", "stops")
     runs_on = ""
@@ -141,7 +144,10 @@ def _why_twice(scenario: Subsystem, run: SpecRun) -> Iterator[str]:
         )
         return
     else:
-        why = fencing.why_unreliable(survivors[0]) or fencing.why_watchdog_is_late
+        fencings = (step.arguments for step in run.steps if step.action == "fence")
+        fencers = {nodes["target"].name: nodes["node"].name for nodes in fencings}
+        why = fencing.why_unreliable(survivors[0], fencers.get(survivors[0], ""))
+        why = why or fencing.why_watchdog_is_late
         why = (
             why or "SBD resets a node only when it loses quorum, and this node has not lost quorum"
         )

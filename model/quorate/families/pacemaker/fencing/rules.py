@@ -1,7 +1,7 @@
 """Which nodes can fence which, with what delay, and whether SBD acts in time (rules F and B)."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 
 from quorate.families.corosync.model import Simulation, has_plain_votes, standings
@@ -376,13 +376,29 @@ class Fencing:
                 return f"{name} fences the same machine for {both}"
         return ""
 
-    def why_unreliable(self, target: str) -> str:
+    @cached_property
+    def needs_recent_gce(self) -> bool:
+        """Whether a fence_gce that lists its whole zone could reset the wrong machine (F15)."""
+        unlisted = [replace(d, hosts=None) if d.lists_own_plug else d for d in self.config.devices]
+        older = Fencing(replace(self.config, devices=tuple(unlisted)))
+        for target, tried in older.tried.items():
+            own = self.tried[target]
+            zones = {d.same_as or d.name for d in own.values() if self.agent(d) == "fence_gce"}
+            strays = (device for name, device in tried.items() if name not in own)
+            if any(not zones or (device.same_as or device.name) in zones for device in strays):
+                return True
+        return False
+
+    def unreliable_way(self, target: str, fencer: str = "") -> Sequence[FenceDevice]:
+        """Return devices that can report success while the node still runs, or none. Those that
+        the node `fencer` may use are preferred."""
+        ways = [w for w in self.ways[target] if all(self._why_node_runs_on(d, target) for d in w)]
+        return max(ways, key=lambda way: fencer in self.users[way[-1].name], default=())
+
+    def why_unreliable(self, target: str, fencer: str = "") -> str:
         """Why a device can report success while the node still runs; empty if none can."""
-        for way in self.ways[target]:
-            reasons = [self._why_node_runs_on(device, target) for device in way]
-            if all(reasons):
-                return reasons[-1]
-        return ""
+        way = self.unreliable_way(target, fencer)
+        return self._why_node_runs_on(way[-1], target) if way else ""
 
     def _why_node_runs_on(self, device: FenceDevice, target: str) -> str:
         kind, name = self.kind(device), written(device.name)

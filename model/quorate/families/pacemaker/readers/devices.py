@@ -232,6 +232,7 @@ class _Device:
             skips_power_wait=self.type in DEFAULTS["power_wait"]
             and options.text("power_wait") == "0",
             plug=plug,
+            lists_own_plug=bool(self._listed_plug()),
             plugs=plugs,
             cycles=cycles and reboots,
             unfences=unfences,
@@ -346,10 +347,28 @@ class _Device:
         self.cib.spend(1)
         return next((node for node in self.nodes if node.lower() == name.lower()), name)
 
+    def _host_check(self) -> str:
+        is_listed = bool({"pcmk_host_list", "pcmk_host_map"} & self.options.settings.keys())
+        default = "static-list" if is_listed else "dynamic-list"
+        return str(self.options.value("pcmk_host_check", default))
+
+    def _listed_plug(self) -> str:
+        """The one machine that fence_gce lists if the fencer asks it, or an empty string (F15)."""
+        if self.type != "fence_gce" or self._host_check() != "dynamic-list":
+            return ""
+        plug = self._first(self.agent.selectors)
+        is_one_name = re.fullmatch(r"[a-zA-Z][\w.-]*", plug) and plug.lower() != "dynamic"
+        # Bare metal has no zone to list, and after a failed list the device covers every node.
+        can_list = "baremetalsolution" not in self.given
+        return plug if is_one_name and can_list and not is_masked(plug) else ""
+
     def _hosts(self) -> tuple[str, ...] | None:
-        options = self.options
-        is_listed = bool({"pcmk_host_list", "pcmk_host_map"} & options.settings.keys())
-        check = options.value("pcmk_host_check", "static-list" if is_listed else "dynamic-list")
+        options, check = self.options, self._host_check()
+        if plug := self._listed_plug():
+            # The fencer looks for a node's entry in the map, or else for its name.
+            mapped = {self._spelt(name): alias for name, alias in _host_map(options).items()}
+            names = [self._spelt(plug), *mapped]
+            return tuple({n: None for n in names if mapped.get(n, n).lower() == plug.lower()})
         if check == "static-list":
             names = [*_words(options.text("pcmk_host_list")), *_host_map(options)]
             return tuple(dict.fromkeys(map(self._spelt, names)))
