@@ -240,7 +240,7 @@ def test_other_spellings_and_per_member_settings_agree(tmp_path, given):
         ("db2/postgresql.auto.conf", "wal_receiver_status_interval = {}", "1s", 0),
         ("db2/postgresql.auto.conf", "wal_receiver_timeout = {}", "30s", 30),
         ("db2/postgresql.auto.conf", "max_standby_streaming_delay = {}", "30s", -1),
-        ("db2/postgresql.auto.conf", "max_standby_archive_delay = {}", 30000, "1h"),
+        ("db2/postgresql.auto.conf", "max_standby_archive_delay = {}", "1h", -1),
     ],
 )
 def test_a_value_that_can_stop_replication_is_doubted(tmp_path, pattern, line, safe, harmful):

@@ -117,6 +117,10 @@ class PatroniCluster(EtcdCluster):
     race_backoff: int = field(default=0, compare=False, kw_only=True)
     sender_timeouts: tuple[Timer, ...] = field(default=(), compare=False, repr=False, kw_only=True)
     """Each member's wal_sender_timeout, with 0 for a variable."""
+    standby_delays: Mapping[str, tuple[Timer, ...]] = field(
+        default_factory=dict, compare=False, repr=False, kw_only=True
+    )
+    """The two max_standby_*_delay timers of each member, by its host."""
     timer_places: Mapping[str, Place] = field(
         default_factory=dict, compare=False, repr=False, kw_only=True
     )
@@ -254,6 +258,9 @@ class PatroniCluster(EtcdCluster):
                 yield f"wal_sender_timeout: {value:.0f}"
         for member in self.members:
             yield f"member {member.host}"
+            for delay in self.standby_delays.get(member.host, ()):
+                if delay.value > delay.default:
+                    yield f"  {delay.setting}: {delay.value:.0f}"
             if member.has_hardware_watchdog and member.safety_margin is not None:
                 yield "  watchdog.mode: required"
             for own in fields(member)[1:]:

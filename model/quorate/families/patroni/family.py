@@ -12,6 +12,7 @@ from quorate.checker.family import Edit, Loaded
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, Stream
 from quorate.checker.notes import Note
+from quorate.checker.takeovers import Takeover
 from quorate.checker.trace_lines import Replayed
 from quorate.checker.waits import Wait
 from quorate.errors import InputError, Place
@@ -217,6 +218,13 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
     def wait(self, config: PatroniCluster, incident: Incident) -> Wait:
         return waits.wait(config, incident)
 
+    def takeovers(
+        self, loaded: Loaded[PatroniCluster], *, required_only: bool
+    ) -> Iterable[Takeover]:
+        conditions = dict.fromkeys(waits.replay_conditions(loaded.config))
+        for takeover in super().takeovers(loaded, required_only=required_only):
+            yield replace(takeover, conditions=(*takeover.conditions, *conditions))
+
     def data_loss(self, config: PatroniCluster, incident: Incident) -> DataAnswer:
         return waits.data_loss(config, incident)
 
@@ -225,7 +233,8 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
         # With etcd, the contacts matter only when a member starts (P8).
         if config.dcs != "etcd" and any(member.contacts for member in config.members):
             return node
-        return *members, config.voter_traits(node), node in config.volatile("patroni")
+        delays = tuple(delay.value for delay in config.standby_delays.get(node, ()))
+        return *members, delays, config.voter_traits(node), node in config.volatile("patroni")
 
     def tolerance(self, config: PatroniCluster, interruption: Interruption) -> Tolerance:
         return tolerance(config)

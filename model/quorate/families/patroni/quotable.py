@@ -11,6 +11,7 @@ QUOTABLE = OF_ETCD | Quotable(
     wal_log_hints max_wal_senders max_replication_slots wal_sender_timeout listen connect_address
     restapi etcd etcd0 consul zookeeper raft host mode safety_margin tags nofailover nosync
     failover_priority sync_priority replicatefrom leader replica standby primary_race_backoff
+    max_standby_streaming_delay max_standby_archive_delay
     """,
     keywords="""
     patroni quorum local remote_write remote_apply automatic required sync running streaming

@@ -44,7 +44,6 @@ STORES: Mapping[str, Dcs] = {
 """The DCS that each section of patroni.yml selects, apart from etcd."""
 
 _A_SECOND_OR_MORE = r"[1-9]\d*(\.\d+)? ?(s|min|h|d)|[1-9]\d{3,} ?ms"
-_UP_TO_30_SECONDS = r"0 ?[a-z]*|([12]?\d|30) ?s|([12]?\d{1,4}|30000) ?(ms)?"
 
 PARAMETERS = SettingsTable[Claims](
     "PostgreSQL parameter",
@@ -57,17 +56,17 @@ PARAMETERS = SettingsTable[Claims](
         Entry("wal_log_hints data_checksums", Modelled("P10", types.POSTGRESQL_SWITCH)),
         Entry("max_wal_senders max_replication_slots", Modelled("C6", types.at_least(0))),
         Entry("wal_sender_timeout", Modelled("S8", types.DURATION)),
+        Entry(
+            "max_standby_streaming_delay max_standby_archive_delay",
+            Modelled("T14", types.DURATION_OR_NEVER),
+        ),
         Entry("fsync full_page_writes", Touches(DATA, ON)),
         Entry("default_transaction_read_only", Touches(SURVIVAL, OFF)),
         Entry("recovery_min_apply_delay", Touches(WRITES, ("0",))),
-        # G4: no replies to the primary, a long pause of the replay, or a timeout below a second.
+        # G4: no replies to the primary, or a timeout below a second.
         Entry(
             "wal_receiver_status_interval",
             Touches(SURVIVAL, harmless_form=rf"[1-9]\d*|{_A_SECOND_OR_MORE}"),
-        ),
-        Entry(
-            "max_standby_streaming_delay max_standby_archive_delay",
-            Touches(SURVIVAL, harmless_form=_UP_TO_30_SECONDS),
         ),
         Entry(
             "wal_receiver_timeout tcp_user_timeout",
@@ -125,6 +124,8 @@ PARAMETERS = SettingsTable[Claims](
         Default("ssl", "off"),
         Default("wal_log_hints", "on"),
         Default("wal_sender_timeout", "60s"),
+        Default("max_standby_streaming_delay", "30s"),
+        Default("max_standby_archive_delay", "30s"),
         Default("max_wal_senders", "10"),
         Default("max_replication_slots", "10"),
     ),
@@ -355,7 +356,7 @@ _OWN_PARAMETERS = within(
     "postgresql.parameters",
     "*_file *_dir *_director* *_path *_command log* syslog_* unix_socket_* application_name *_mem "
     "*_buffers *_cost *_concurrency effective_cache_size huge_page* max_parallel_* "
-    "synchronous_standby_names listen_addresses port cluster_name m??_wal_size",
+    "synchronous_standby_names listen_addresses port cluster_name m??_wal_size max_standby_*",
 )
 _FROM_THE_DCS = within(  # G5
     "postgresql.parameters",
@@ -387,8 +388,6 @@ AGREEMENT = Agreement(
         "postgresql.parameters.hot_standby_feedback": "off",
         "postgresql.parameters.shared_preload_libraries": "",
         "postgresql.parameters.max_slot_wal_keep_size": "-1",
-        "postgresql.parameters.max_standby_archive_delay": "30s",
-        "postgresql.parameters.max_standby_streaming_delay": "30s",
         "postgresql.parameters.tcp_user_timeout": "0",
         "postgresql.parameters.wal_receiver_status_interval": "10s",
         "postgresql.parameters.wal_receiver_timeout": "60s",

@@ -1,6 +1,7 @@
 """The timers of Patroni and its etcd that must fit together, and their defaults."""
 
 from collections.abc import Iterator
+from itertools import chain
 
 from quorate.families.etcd.waits import timer_values as etcd_timer_values
 from quorate.families.kit.databases.timers import TimerType
@@ -27,6 +28,17 @@ SENDER_TIMEOUT = TimerType(
     "the primary disconnects a replica after a brief delay",
     "the primary can wait that long for a silent standby",
 )
+STREAMING_DELAY, ARCHIVE_DELAY = (
+    TimerType(
+        f"max_standby_{source}_delay",
+        30_000,
+        "milliseconds",
+        "a replica cancels conflicting queries almost at once",
+        "a query on a replica can delay its promotion that long",
+        gives_up=True,
+    )
+    for source in ("streaming", "archive")
+)
 
 
 def timer_values(config: PatroniCluster) -> Iterator[Timer]:
@@ -36,6 +48,7 @@ def timer_values(config: PatroniCluster) -> Iterator[Timer]:
         )
     yield START_TIMEOUT.of(config.start_timeout, config.timer_places.get(START_TIMEOUT.setting))
     yield from config.sender_timeouts
+    yield from chain.from_iterable(config.standby_delays.values())
     yield from etcd_timer_values(config)
 
 

@@ -38,6 +38,12 @@ def _milliseconds(text: str) -> int:
     return max(_number(text), 0)
 
 
+def _milliseconds_or_never(text: str) -> int:
+    """Patroni raises any negative value to -1, which means that there is no limit."""
+    magnitude = _milliseconds(text.removeprefix("-"))
+    return -1 if magnitude and text.startswith("-") else magnitude
+
+
 def _seconds(text: str) -> int:
     if re.fullmatch(r"-?[0-9]{1,18}\.[0-9]*[eE][-+][0-9]{1,2}", text):  # A float in YAML 1.1.
         return int(float(text))
@@ -97,6 +103,7 @@ DURATION = ValueType(
     good=("0", "5000", "30s", "1.5 min"),
     bad=("1m", "30sec", "30S"),
 )
+DURATION_OR_NEVER = replace(DURATION, parse=_milliseconds_or_never, good=(*DURATION.good, "-1"))
 SYNCHRONOUS_MODE = _on_off_or("quorum").or_else("off")
 SYNCHRONOUS_COMMIT = _on_off_or("local", "remote_write", "remote_apply")
 WATCHDOG_MODE = replace(

@@ -3,18 +3,19 @@
 from dataclasses import replace
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
-from quorate.checker.waits import Part, Wait
+from quorate.checker.waits import Part, Wait, duration
 from quorate.families.etcd.waits import election
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.databases.family import EVERY_COPY, NO_FORMULA, SUPERVISOR
 from quorate.families.kit.incident import Incident
 from quorate.families.kit.scenario import names_of
 from quorate.families.patroni.config import SHORTEST_TTL, PatroniCluster
-from quorate.families.patroni.timers import has_slow_elections
+from quorate.families.patroni.timers import STREAMING_DELAY, has_slow_elections
 
 _PROMOTION = Part("the replicas probe the old primary, and one is promoted", 0, 4, "T5")
 _HANDOVER = Part("the primary releases the leader key, and a replica is promoted", 0, 6, "T7")
 _FLOOR = f"Patroni's minimum ttl is {SHORTEST_TTL} s."
+_CANCELS = "quorate does not lower a standby delay, because replicas would cancel more queries."
 UNREAD_TIMERS = "the files do not show Patroni's timers, which patronictl show-config prints"
 
 
@@ -38,7 +39,34 @@ def wait(config: PatroniCluster, incident: Incident) -> Wait:
         return Wait(unknown=f"quorate does not read the timers of {config.dcs}")
     if any(part.setting in config.unread_timers for part in estimate.parts):
         return Wait(unknown=UNREAD_TIMERS)
-    return estimate
+    return replace(estimate, parts=(*estimate.parts, *_replay(config, incident, estimate)))
+
+
+def _replay(config: PatroniCluster, incident: Incident, estimate: Wait) -> list[Part]:
+    """Return the longest time that a raised standby delay adds to a promotion, if any (T14)."""
+    elapsed = sum(part.most for part in estimate.parts if part not in (_PROMOTION, _HANDOVER))
+    parts = []
+    for host in sorted(incident.successors):
+        for delay in config.standby_delays.get(host, ()):
+            # The last streamed WAL arrived before the fault, but archived WAL can arrive later.
+            overlap = elapsed if delay.setting == STREAMING_DELAY.setting else 0
+            if delay.value > delay.default and (rest := delay.seconds - overlap) > 0:
+                what = "a query on the new primary holds up replay"
+                what += f" for the rest of {duration(delay.seconds)}" if overlap else ""
+                parts.append(Part(what, 0, rest, "T14", delay.setting, delay.place, _CANCELS))
+    return sorted(parts, key=lambda part: -part.most)[:1]
+
+
+def replay_conditions(config: PatroniCluster) -> list[str]:
+    """Name the standby delays that the wait leaves out, if they could break the objective (T14)."""
+    limit = config.objectives.takeover
+    return [
+        f"no query holds up a promotion, which {delay.setting} allows for {duration(delay.seconds)}"
+        for member in config.members
+        for delay in config.standby_delays.get(member.host, ())
+        if limit and not member.nofailover and 0 < delay.value <= delay.default
+        if delay.seconds + _PROMOTION.most > limit
+    ]
 
 
 def _part(config: PatroniCluster, setting: str, what: str, most: float, rule: str) -> Part:

@@ -34,7 +34,7 @@ from quorate.families.patroni.readers.status import Status, read_status
 from quorate.families.patroni.readers.store import check_store, contacts, etcd_from_contacts
 from quorate.families.patroni.readers.versions import Versions
 from quorate.families.patroni.settings import DURABLE, DYNAMIC, LOCAL
-from quorate.families.patroni.timers import SENDER_TIMEOUT
+from quorate.families.patroni.timers import ARCHIVE_DELAY, SENDER_TIMEOUT, STREAMING_DELAY
 
 _MIB = 1024 * 1024
 _ANY = -(2**31)
@@ -108,6 +108,9 @@ def read_cluster(reading: Reading) -> PatroniCluster:
         skips_restart=skips_restart(running),
         version=versions.oldest,
         sender_timeouts=tuple(map(_sender_timeout, servers.values())),
+        standby_delays={
+            nodes[name]: (*_standby_delays(reading, servers[name]),) for name in setups
+        },
     )
     settings = _setting_places(running, {nodes[name]: servers[name] for name in setups})
     cluster = replace(cluster, places=_places(cluster, running, files) | dict(settings))
@@ -154,6 +157,24 @@ def _sender_timeout(server: Server) -> Timer:
     if not value:
         return SENDER_TIMEOUT.of(SENDER_TIMEOUT.default, None)
     return SENDER_TIMEOUT.of(value.data if isinstance(value.data, int | float) else 0, value.place)
+
+
+def _standby_delays(reading: Reading, server: Server) -> Iterator[Timer]:
+    """Yield how long a query may hold up replay, now or after the next reload (T14)."""
+    for timer in (STREAMING_DELAY, ARCHIVE_DELAY):
+        name = timer.setting
+        in_files = server.altered.get(name) or server.settings.get(f"postgresql.parameters.{name}")
+        current = server.state["pg_settings"][name] or in_files or server.configured.get(name)
+        rivals = (own.get(name) for files in server.copies.values() if files[1:] for own in files)
+        limits = []
+        for value in filter(None, (in_files, current, *rivals)):
+            if isinstance(value.data, int) and value.data >= 0:
+                limits.append(timer.of(value.data, value.place))
+                continue
+            cause = f"with {name}=-1," if value.data == -1 else f"{name} is not a number, so"
+            reason = f"{cause} a query on a replica may block its promotion indefinitely"
+            reading.unknown(SURVIVAL, value.place, f"{reason}; set a limit, such as 30s")
+        yield max(limits, key=lambda limit: limit.value, default=timer.of(timer.default, None))
 
 
 def _stopped(

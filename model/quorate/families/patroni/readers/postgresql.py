@@ -44,6 +44,8 @@ class Server:
     hba: list[Value] = field(default_factory=list)
     altered: dict[str, Value] = field(default_factory=dict)
     """The parameters that ALTER SYSTEM has set."""
+    copies: dict[str, list[dict[str, Value]]] = field(default_factory=dict)
+    """The parameters of its files, by file name. Of several with one name, any may be its own."""
 
     @property
     def name(self) -> str:
@@ -195,6 +197,7 @@ def _check_file(reading: Reading, file: Text, owners: Sequence[Server], dynamic:
     settings = dict(_parameters(reading, file, [], is_reported=is_reported))
     is_altered = ".auto." in file.path.name
     for server in owners:
+        server.copies.setdefault(file.path.name, []).append(settings)
         server.configured.update(settings)
         server.altered.update(settings if is_altered else {})
     for name, value in settings.items():
