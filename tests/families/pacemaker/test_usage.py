@@ -1,4 +1,4 @@
-"""Resources are judged by what they use: rivals, providers and followers, with their sound twins."""
+"""Resources are judged by what they use: rivals, providers and followers, and their sound twins."""
 
 import json
 from dataclasses import replace
@@ -90,7 +90,9 @@ def test_rivals_are_safe_only_if_they_stay_on_one_node(lines, certainty):
 
 
 def test_a_cloned_address_is_shared_on_purpose():
-    assert not rivalries_of(cluster("ab", ADDRESS, "clone shared ip meta globally-unique=true"))
+    assert not rivalries_of(
+        cluster("ab", DELAYED, ADDRESS, "clone shared ip meta globally-unique=true")
+    )
 
 
 def test_a_proof_from_before_rivals_were_known_opens_with_a_doubt():
@@ -149,7 +151,7 @@ def test_a_missing_lock_manager_gets_a_warning(lines, is_missing):
 
 def test_the_stickiness_of_a_group_is_the_sum_of_its_members():
     lines = ADDRESS, "primitive probe azure-lb meta resource-stickiness=7", "group front ip probe"
-    config = cluster("ab", PRIMARY, *lines, "colocation c 2000: front replicas:Promoted")
+    config = cluster("ab", DELAYED, PRIMARY, *lines, "colocation c 2000: front replicas:Promoted")
     assert follower_of(config, config.resource["front"]).stickiness == 107
 
 
