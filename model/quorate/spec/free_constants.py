@@ -27,6 +27,8 @@ class NearMiss:
     sizes: Mapping[str, int]
     violated: str
     steps: int
+    is_only_for_small_sizes: bool = False
+    """Whether the inequality was fitted to a few small sizes, and not tested at larger ones."""
 
 
 @dataclass(frozen=True)
@@ -42,6 +44,8 @@ class FreeConstants:
     minimums: tuple[tuple[str, int], ...] = ()
     example: tuple[tuple[str, int], ...] = ()
     """The values with which CPython searches for traces, if the spec cannot be grounded."""
+    whole_ticks: bool = False
+    """Whether the condition is about a clock, but was not proved for a finer tick."""
     unselected: Sequence[str] = field(default=(), compare=False)
     """The safety properties that the user has left out."""
     skipped_specs: Sequence[str] = field(default=(), compare=False)
@@ -50,6 +54,8 @@ class FreeConstants:
     remarks: Sequence[str] = field(default=(), compare=False)
     stopped: str = field(default="", compare=False)
     """An action of a race that was not seen under the condition, with the size of that race."""
+    doubt: str = field(default="", compare=False)
+    """Why no condition can count, with the remedy."""
     never_safe: str = field(default="", compare=False)
     """The sentence that no values are safe, if the counterexamples cover all of them."""
     only_sizes: Sequence[str] = field(default=(), compare=False)
@@ -85,6 +91,7 @@ class FreeConstants:
             "condition": self.condition,
             "minimums": [*map(list, self.minimums)],
             **({"example": [*map(list, self.example)]} if self.example else {}),
+            **({"whole_ticks": True} if self.whole_ticks else {}),
         }
 
     @classmethod
@@ -93,7 +100,8 @@ class FreeConstants:
             minimums = tuple((str(name), int(least)) for name, least in data["minimums"])
             example = tuple((str(name), int(value)) for name, value in data.get("example", ()))
             names = tuple(map(str, data["names"]))
-            return cls(spec, names, str(data["condition"]), minimums, example)
+            whole_ticks = bool(data.get("whole_ticks"))
+            return cls(spec, names, str(data["condition"]), minimums, example, whole_ticks)
         except (KeyError, TypeError, ValueError, OverflowError):
             raise InputError(_DAMAGED) from None
 

@@ -7,9 +7,9 @@ from typing import Any
 from quorate.checker.claim_files import ClaimFiles
 from quorate.checker.family import Loaded
 from quorate.checker.specs.claims import claim_name
+from quorate.checker.specs.conditions import Problem
 from quorate.checker.specs.files import Settings, spec_claims, specs_of
 from quorate.checker.specs.model import sliced
-from quorate.checker.specs.solving import solved
 from quorate.errors import InputError
 from quorate.spec.compiler.blockers import blockers
 from quorate.spec.copied_defaults import refuse_copies
@@ -56,7 +56,8 @@ def with_conditions(
         if instance.with_role(Role.END, *LIVENESS):
             free = replace(free, remarks=["Liveness and deadlocks were not checked."])
         try:
-            settings = solved(spec, config.settings, free, methods, seconds)
+            problem = Problem(spec, config.settings, free, methods, _integers(instance))
+            settings = problem.solved(seconds)
         except InputError as error:
             reason = f"without a value for {enumerated(names)}, {error.reason}"
             raise InputError(reason, error.place) from None
@@ -72,15 +73,16 @@ def _refuse_uncompiled(instance: SpecInstance) -> None:
         raise InputError(f"--solve-for cannot compile the spec: {cause.reason}", cause.place)
 
 
+def _integers(instance: SpecInstance) -> list[str]:
+    own = (a for a in instance.attributes if a.is_constant and a.name not in _BOUNDS_OF_SEARCH)
+    return [attribute.name for attribute in own if isinstance(attribute.type, IntType)]
+
+
 def _with_constants(
     specs: Sequence[type[Spec]], names: Sequence[str], settings: Settings, file: str
 ) -> list[type[Spec]]:
-    def integers(spec: type[Spec]) -> list[str]:
-        attributes = settings.instance(spec).attributes
-        own = (a for a in attributes if a.is_constant and a.name not in _BOUNDS_OF_SEARCH)
-        return [attribute.name for attribute in own if isinstance(attribute.type, IntType)]
-
-    known = [*dict.fromkeys(name for spec in specs for name in integers(spec))]
+    integers = {spec: _integers(settings.instance(spec)) for spec in specs}
+    known = [*dict.fromkeys(name for spec in specs for name in integers[spec])]
     for name in names:
         if name not in known:
             remedy = f"use {enumerated(known, 'or')}" if known else "declare one as q.Const[int]"
@@ -89,6 +91,6 @@ def _with_constants(
             )
         if name in settings.constants:
             raise InputError(f"{name} is in both --const and --solve-for; remove it from one", file)
-    if solvable := [spec for spec in specs if set(names).issubset(integers(spec))]:
+    if solvable := [spec for spec in specs if set(names).issubset(integers[spec])]:
         return solvable
     raise InputError(f"no single spec has {enumerated(names)}; solve for them separately", file)

@@ -3,6 +3,7 @@
 Constraints are always reported. The network's default capacity is reported unless it is proved to
 hide nothing, and larger capacities are first searched for a counterexample. The maximum length of a
 list is reported unless the list is proved to stay within it without the guards that test it.
+The end of a clock is reported unless all timers fit before it.
 """
 
 import itertools
@@ -16,6 +17,7 @@ from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind, SizesSearched
 from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.claims import PropertyOf, spec_claim
+from quorate.checker.specs.clock_end import clock_end
 from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel, compiled, sliced
@@ -71,6 +73,8 @@ class Bounds:
                 result = replace(result, answer=Unknown(reason, MODEL))
         if isinstance(result.answer, ProofFound):
             bounds += self._lengths
+            if (end := clock_end(self.scenario.instance)) and end.may_cut_a_timer:
+                bounds += (f"{end.text}, which may come before a timer expires",)
         result = replace(result, seconds=result.seconds + time.monotonic() - started)
         if isinstance(result.answer, ProofFound):
             return replace(result, answer=replace(result.answer, bounds=bounds))

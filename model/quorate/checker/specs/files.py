@@ -459,6 +459,8 @@ def _declared(instance: SpecInstance, free: FreeConstants) -> Iterator[str]:
         yield "init accepts the values"
     if not has_independent_defaults(instance.spec, free.names):
         yield "the values are set with --const"
+    if free.whole_ticks:
+        yield "time passes only in whole ticks"
 
 
 def _large_sorts(instance: SpecInstance) -> list[str]:

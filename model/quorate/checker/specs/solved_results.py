@@ -27,7 +27,9 @@ def without_bad_conditions(results: Sequence[Result]) -> Sequence[Result]:
         return results
     candidate = f"the condition {free.condition or free.expression}"
     proofs = [r.answer for r in results if r.is_promised and isinstance(r.answer, ProofFound)]
-    if any(r.as_expected is False and not r.claim.is_sometimes for r in results):
+    if free.doubt:
+        reason = free.doubt
+    elif any(r.as_expected is False and not r.claim.is_sometimes for r in results):
         best = f", and the best candidate, {free.condition}, is too weak" if free.condition else ""
         reason = f"no safe condition was found{best}; {MORE_TIME}"
     elif bounds := {bound: None for proof in proofs for bound in proof.bounds}:
@@ -72,8 +74,11 @@ def solution_remarks(results: Sequence[Result]) -> Iterator[str]:
             subject = "This" if miss.inequality == free.condition else miss.inequality
             values = [f"{name}={value}" for name, value in miss.constants.items()]
             sizes = f" for {sizes_in_words(miss.sizes)}" if miss.sizes else ""
+            claim = "is needed"
+            if miss.is_only_for_small_sizes:
+                claim = "was fitted to small sizes, and may be too strict for larger ones"
             yield (
-                f"{subject} is needed: with {enumerated(values)}, {miss.violated} is violated "
+                f"{subject} {claim}: with {enumerated(values)}, {miss.violated} is violated "
                 f"after {number_of(miss.steps, 'step')}{sizes}."
             )
     elif any(r.is_promised and r.answer.engine != MODEL for r in results):
@@ -100,4 +105,5 @@ def solution_json(results: Sequence[Result]) -> dict[str, Any]:
         "spec": free.spec,
         "safe_if": " and ".join([free.expression, *free.only_sizes]) if is_proved else None,
         "needed": [*map(asdict, free.near_misses)] if is_proved else [],
+        "whole_ticks": is_proved and free.whole_ticks,
     }

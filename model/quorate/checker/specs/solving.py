@@ -4,9 +4,10 @@ Nothing here is trusted. The condition becomes part of the spec's `init`, and th
 then checked like any others.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from itertools import count, product
 
 from quorate.checker.deciding.any_size import AnySizeProver
@@ -19,57 +20,42 @@ from quorate.engines.arithmetic.conditions import (
     condition_text,
     extrapolated,
     is_covered,
+    pruned,
     simplified,
 )
 from quorate.engines.arithmetic.races import Race, RaceSearch, outside
 from quorate.engines.arithmetic.regions import Region
 from quorate.engines.arithmetic.slots import SLOT
 from quorate.engines.arithmetic.steps import GaveUp
+from quorate.engines.arithmetic.weights import length_of
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import formulas, subterms
-from quorate.errors import InputError
 from quorate.spec.compiler.system import RAISES
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.free_constants import FreeConstants, NearMiss
-from quorate.spec.instance import MISSING, SpecInstance, place_of
+from quorate.spec.instance import MISSING, SpecInstance
 from quorate.spec.language import ANY, Spec
 from quorate.spec.types import IntType
 from quorate.system import Unknown
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Scope, value_at
-from quorate.system.first_order.grounding import TooLarge
 from quorate.system.first_order.linear import Linear, is_number
 from quorate.text import enumerated
 
 _FAR_BELOW_ZERO = -(10**9)
-_ONLY_LISTED = "No condition was proved for any size, so only the listed sizes were tried."
+_ONLY_LISTED = "The condition was not proved for any size, so only the listed sizes were checked."
 _HEAD_START = 3
 """The listed sizes are searched this many steps deeper than a size that stands for the others."""
 _USUAL_DEPTH, _SHORTEST_TURN = 8, 1.0
 """A proof is tried from this depth on, or earlier once it would get this many seconds."""
 
 
-def solved(
-    spec: type[Spec],
-    settings: Settings,
-    free: FreeConstants,
-    methods: Sequence[str],
-    seconds: float,
-) -> Settings:
-    """Return the settings with the best condition for these `methods` that was found in time."""
-    try:
-        free = replace(free, minimums=_minimums(spec, replace(settings, free=free)))
-        return _Solver(spec, settings, free, methods).solve(seconds)
-    except TooLarge as error:
-        raise InputError(str(error), place_of(spec)) from None
-
-
-def _minimums(spec: type[Spec], settings: Settings) -> tuple[tuple[str, int], ...]:
+def _minimums(instance: SpecInstance, values: Mapping[str, int]) -> tuple[tuple[str, int], ...]:
     """Assume that a constant is positive, unless the spec bounds it or gives it a smaller value."""
-    search, minimums, assumed = _search_of(settings.instance(spec), ()), [], fo.TRUE
+    search, minimums, assumed = search_of(instance, ()), [], fo.TRUE
     for constant in search.constants:
-        least = min(1, getattr(spec, constant.data.name, 1))
+        least = min(1, values.get(constant.data.name, 1))
         bounded = fo.and_(assumed, fo.less(fo.number(least - 1), constant))
         is_very_low = fo.less(constant, fo.number(_FAR_BELOW_ZERO))
         if search.allows(is_very_low) and search.allows(bounded):
@@ -78,7 +64,9 @@ def _minimums(spec: type[Spec], settings: Settings) -> tuple[tuple[str, int], ..
     return tuple(minimums)
 
 
-def _search_of(instance: SpecInstance, methods: Sequence[str]) -> RaceSearch:
+def search_of(
+    instance: SpecInstance, methods: Sequence[str], kind: Callable[..., RaceSearch] = RaceSearch
+) -> RaceSearch:
     assert instance.free is not None
     spec = race_model(instance).compiled
     properties = {
@@ -88,50 +76,127 @@ def _search_of(instance: SpecInstance, methods: Sequence[str]) -> RaceSearch:
     properties |= {NO_ERRORS: spec.errors.invariant} if spec.errors else {}
     symbols = {symbol.name: symbol for symbol in system.variables}
     constants = [symbols[name]() for name in instance.free.names]
-    return RaceSearch(system, properties, race_model(instance).sizes, constants)
+    return kind(system, properties, race_model(instance).sizes, constants)
 
 
-class _Solver:
-    """Collects the unsafe values at a few sizes of one spec, and describes the rest."""
+def near_miss(instance: SpecInstance, race: Race, inequality: str) -> NearMiss | None:
+    """Replay a race in the system and in CPython, and return None if that fails."""
+    if (trace := replayed(race_model(instance, errors=race.violated == NO_ERRORS), race)) is None:
+        return None
+    values, sizes = _constants_in(instance, race.start), SpecScenario(instance).sizes
+    return NearMiss(inequality, values, sizes, claim_name(race.violated), len(trace))
+
+
+def places_outside(region: Region, regions: Sequence[Region]) -> list[fo.Term]:
+    """Return formulas for the values that only this region excludes: first those on its boundary,
+    and last all of them."""
+    others = outside(other for other in regions if other != region)
+    only_here = fo.and_(others, *(side.formula for side in region))
+    edges = [(-side).formula for side in region]
+    return [*{fo.and_(only_here, edge): None for edge in (fo.and_(*edges), *edges, fo.TRUE)}]
+
+
+def _valueless(instance: SpecInstance) -> list[str]:
+    constants = (a for a in instance.attributes if a.is_constant and a.start is MISSING)
+    return [constant.name for constant in constants if isinstance(constant.type, IntType)]
+
+
+def _constants_in(instance: SpecInstance, state: fo.Interpretation) -> dict[str, int]:
+    return {s.name: value_at(state, s, ()) for s in state if s.name in _valueless(instance)}
+
+
+class Solver:
+    """Collects the unsafe values at a few sizes of one spec, and describes the rest.
+
+    `values` are those of the constants in the spec, including the ones that are now free.
+    """
 
     def __init__(
-        self, spec: type[Spec], settings: Settings, free: FreeConstants, methods: Sequence[str]
+        self,
+        spec: type[Spec],
+        settings: Settings,
+        methods: Sequence[str],
+        values: Mapping[str, int],
     ) -> None:
-        self._spec, self._settings, self._free, self._methods = spec, settings, free, methods
+        assert settings.free is not None
+        free = replace(settings.free, minimums=_minimums(settings.instance(spec), values))
+        self._spec, self._settings, self._methods, self._values = spec, settings, methods, values
         instances = replace(settings, free=free).instances(spec)
-        general = instances[-1]
+        self._general = instances[-1]
         self._listed = [instance for instance in instances if ANY not in instance.sizes.values()]
-        counted = _counted_sorts(general) if len(instances) > 1 else []
-        self._lengths = {sort.name: fo.sum_(sort, lambda _: fo.number(1)) for sort in counted}
+        self._counted = _counted_sorts(self._general) if len(instances) > 1 else []
+        self._lengths = {sort.name: length_of(sort) for sort in self._counted}
         """The sizes that the condition may mention."""
-        only_listed = [sort for sort in self._lengths if general.sizes[sort] is not ANY]
+        only_listed = [sort for sort in self._lengths if self._general.sizes[sort] is not ANY]
         remarks = [*free.remarks, *dict.fromkeys(_nonlinear(instances[0]))]
-        self._free = replace(free, remarks=remarks, only_sizes=self._with_listed_sizes(only_listed))
-        searched = {str(instance.sizes): instance for instance in self._listed}
-        for sort in (sort for sort, size in general.sizes.items() if size is ANY):
-            for size in (2, 3, 4) if sort in self._lengths else (3,):
-                sizes = {**instances[0].sizes, sort: size}
-                searched.setdefault(str(sizes), replace(general, sizes=sizes))
-        self._searches = {_search_of(own, methods): own for own in searched.values()}
+        self.free = replace(free, remarks=remarks, only_sizes=self._with_listed_sizes(only_listed))
+        self._searches = self._new_searches()
         self._limits = list[Region]()
         """The regions that an endless series of counterexamples approaches."""
-        self._names = {term: term.data.name for term in next(iter(self._searches)).constants}
-        self._names |= {length: f"len({sort})" for sort, length in self._lengths.items()}
+        constants = next(iter(self._searches)).constants
+        self.names = {term: term.data.name for term in constants if term.data.name in free.names}
+        self.names |= {length: f"len({sort})" for sort, length in self._lengths.items()}
 
-    def solve(self, seconds: float) -> Settings:
+    def _new_searches(self) -> dict[RaceSearch, SpecInstance]:
+        searched = {str(instance.sizes): instance for instance in self._listed}
+        for sort in (sort for sort, size in self._general.sizes.items() if size is ANY):
+            for size in (2, 3, 4) if sort in self._lengths else (3,):
+                sizes = {**self._listed[0].sizes, sort: size}
+                searched.setdefault(str(sizes), replace(self._general, sizes=sizes))
+        return {search_of(own, self._methods): own for own in searched.values()}
+
+    def find(self, seconds: float) -> list[Region]:
+        """Return the regions of unsafe values that were found in time."""
         with suppress(GaveUp):
             self._search(countdown(seconds / 2))
-        if hopeless := self._without_safe_values():
-            return self._never_safe(hopeless, countdown(seconds / 2))
+        if self._without_safe_values():
+            return [()]
         regions = self._simplified(countdown(seconds / 8))
-        if not self._is_general(regions, countdown(seconds / 4)):
+        is_general = ANY in self._general.sizes.values()
+        if is_general and not self.proves(regions, countdown(seconds / 4)):
             self._keep_listed_sizes()
-            regions = self._simplified(countdown(seconds / 8))
+            is_formula = self._lengths and all(len(region) == 1 for region in regions)
+            if not is_formula:
+                self._forget_other_sizes()
+                regions = self._simplified(countdown(seconds / 8))
+        return regions
+
+    def settings_for(self, regions: Sequence[Region], seconds: float) -> Settings:
+        """Return the settings under which the check proves the condition."""
         free = self._explained(regions, countdown(seconds / 8))
         free = replace(free, minimums=self._needed_minimums(regions))
-        example = self._example(next(iter(self._searches)), outside(regions), self._has_defaults)
-        stopped = self._stopped_action(free, countdown(seconds / 4))
+        example = self._example(self._listed[0], outside(regions), self._has_defaults)
+        stopped = "" if free.doubt else self._stopped_action(free, countdown(seconds / 4))
         return replace(self._settings, free=replace(free, example=example, stopped=stopped))
+
+    def example(self, condition: fo.Term, remaining: Remaining) -> Scope | None:
+        """Return an initial state that satisfies the condition, or raise `GaveUp`."""
+        starts = (search.start_with(condition, remaining) for search in self._searches)
+        return next((start for start in starts if start is not None), None)
+
+    def has_values(self, safe_from: Sequence[Region], within: Sequence[Region] = ((),)) -> bool:
+        """Whether some values may lie outside the first regions, and in one of the second."""
+        condition = fo.and_(outside(safe_from), fo.not_(outside(within)))
+        return any(search.allows(condition) for search in self._searches)
+
+    def pruned(self, regions: Sequence[Region], remaining: Remaining) -> list[Region]:
+        with suppress(GaveUp):
+            return pruned(regions, outside(regions), partial(self.example, remaining=remaining))
+        return [*regions]
+
+    def racing(self) -> Mapping[SpecInstance, list[str]]:
+        """Return the actions of the races at each size."""
+        return {
+            instance: [
+                a.removesuffix(RAISES) for race in search.unsafe.values() for a in race.actions
+            ]
+            for search, instance in self._searches.items()
+        }
+
+    @property
+    def longest_race(self) -> int:
+        races = (race for search in self._searches for race in search.unsafe.values())
+        return max((race.depth for race in races), default=0)
 
     def _search(self, remaining: Remaining) -> None:
         """Search ever deeper, in turns with the attempt to prove that the other values are safe."""
@@ -165,18 +230,20 @@ class _Solver:
             return hopeless[:1] if self._lengths else [s for s in self._searches if s.unsafe]
         return []
 
-    def _never_safe(self, searches: Sequence[RaceSearch], remaining: Remaining) -> Settings:
-        """Return the settings under which the check shows a counterexample."""
+    def never_safe(self, remaining: Remaining) -> Settings | None:
+        """If no values are left, return the settings under which the check shows a race."""
+        if not (searches := self._without_safe_values()):
+            return None
         last = searches[-1]
         in_a_region = fo.not_(outside(last.unsafe))
-        free = replace(self._free, example=self._example(last, in_a_region))
+        free = replace(self.free, example=self._example(self._searches[last], in_a_region))
         if not self._leave_no_values(searches, remaining):
             return replace(self._settings, free=free)
         sizes = " and ".join(sizes_in_words(self._sizes(search)) for search in searches)
         sentence = f"No values of {enumerated(free.names)} are safe"
         sentence += f" for {sizes}{' at once' if searches[1:] else ''}" if sizes else ""
         sentence += f", if {enumerated(free.clauses)}" if free.clauses else ""
-        if others := [name for name in self._valueless if name not in free.names]:
+        if others := [name for name in _valueless(self._listed[0]) if name not in free.names]:
             sentence += f", unless you limit {enumerated(others)} or solve for that too"
         free = replace(free, never_safe=f"{sentence}.")
         return replace(self._settings, sizes=self._sizes(last), free=free)
@@ -186,30 +253,22 @@ class _Solver:
         races = ((search, race) for search in searches for race in search.unsafe.values())
         listed = (search for search, own in self._searches.items() if own in self._listed)
         with suppress(GaveUp):
-            return all(self._replayed(search, race, "") for search, race in races) and not all(
+            return all(near_miss(self._searches[s], race, "") for s, race in races) and not all(
                 search.has_values_besides(searches, remaining) for search in listed
             )
         return False
 
-    def _example(self, search: RaceSearch, *wishes: fo.Term) -> tuple[tuple[str, int], ...]:
+    def _example(self, instance: SpecInstance, *wishes: fo.Term) -> tuple[tuple[str, int], ...]:
         """Return small values that meet the wishes, if CPython has to search for the traces."""
-        if not needs_slots(self._searches[search]):
+        if not needs_slots(instance):
             return ()
-        start = search.small_start(*wishes)
-        return tuple(self._constants_in(start).items())
+        start = search_of(instance, ()).small_start(*wishes)
+        return tuple(_constants_in(instance, start).items())
 
     @property
     def _has_defaults(self) -> fo.Term:
-        defaults = {term: getattr(self._spec, name, None) for term, name in self._names.items()}
+        defaults = {term: self._values.get(name) for term, name in self.names.items()}
         return fo.and_(*(fo.equal(t, fo.number(n)) for t, n in defaults.items() if n is not None))
-
-    def _constants_in(self, state: fo.Interpretation) -> dict[str, int]:
-        return {s.name: value_at(state, s, ()) for s in state if s.name in self._valueless}
-
-    @property
-    def _valueless(self) -> list[str]:
-        constants = (a for a in self._listed[0].attributes if a.is_constant and a.start is MISSING)
-        return [constant.name for constant in constants if isinstance(constant.type, IntType)]
 
     def _sizes(self, search: RaceSearch) -> Mapping[str, int]:
         return SpecScenario(self._searches[search]).sizes
@@ -223,17 +282,14 @@ class _Solver:
         return regions
 
     def _simplified(self, remaining: Remaining) -> list[Region]:
-        def example(condition: fo.Term) -> Scope | None:
-            starts = (search.start_with(condition, remaining) for search in self._searches)
-            return next((start for start in starts if start is not None), None)
-
+        example = partial(self.example, remaining=remaining)
         try:
-            return simplified(self._regions(), [*self._names], example, remaining)
+            return simplified(self._regions(), [*self.names], example, remaining)
         except GaveUp:
             return []  # Without a condition, the check ends as UNKNOWN.
 
     def _scenario(self, regions: Sequence[Region]) -> SpecScenario:
-        free = replace(self._free, condition=condition_text(regions, self._names))
+        free = replace(self.free, condition=condition_text(regions, self.names))
         return SpecScenario(replace(self._settings, free=free).instances(self._spec)[-1])
 
     def _has_lemmas(self, regions: Sequence[Region], remaining: Remaining) -> bool:
@@ -249,11 +305,9 @@ class _Solver:
                 return False
         return True
 
-    def _is_general(self, regions: Sequence[Region], remaining: Remaining) -> bool:
-        scenario = self._scenario(regions)
-        if not scenario.is_for_any_size:
-            return True
-        prover = AnySizeProver(scenario.first_order_model(), remaining)
+    def proves(self, regions: Sequence[Region], remaining: Remaining) -> bool:
+        """Whether the values outside the regions have a checked proof."""
+        prover = AnySizeProver(self._scenario(regions).first_order_model(), remaining)
         proofs = (prover.prove(prover.model.properties[name]) for name in self._methods)
         return not any(isinstance(proof, Unknown) for proof in proofs)
 
@@ -264,39 +318,37 @@ class _Solver:
         return [f"len({sort}) in {self._listed_sizes(sort)}" for sort in sorts]
 
     def _keep_listed_sizes(self) -> None:
-        listed = self._listed
-        self._searches = {s: own for s, own in self._searches.items() if own in listed}
-        sizes = {sort: self._listed_sizes(sort) for sort in listed[0].sizes}
+        sizes = {sort: self._listed_sizes(sort) for sort in self._listed[0].sizes}
         self._settings = replace(self._settings, sizes=sizes)
         only_sizes = self._with_listed_sizes(sizes)
-        remarks = [*self._free.remarks, _ONLY_LISTED]
-        self._free = replace(self._free, remarks=remarks, only_sizes=only_sizes)
-        if len(listed) == 1:
-            self._names = {t: n for t, n in self._names.items() if t not in self._lengths.values()}
+        remarks = [*self.free.remarks, _ONLY_LISTED]
+        self.free = replace(self.free, remarks=remarks, only_sizes=only_sizes)
+
+    def _forget_other_sizes(self) -> None:
+        self._searches = {s: own for s, own in self._searches.items() if own in self._listed}
+        if len(self._listed) == 1:
+            self.names = {t: n for t, n in self.names.items() if t not in self._lengths.values()}
             self._lengths = {}
 
     def _explained(self, regions: Sequence[Region], remaining: Remaining) -> FreeConstants:
         """Return the condition, with a counterexample just outside each of its inequalities."""
-        misses, remarks = list[NearMiss](), [*self._free.remarks]
+        misses, remarks = list[NearMiss](), [*self.free.remarks]
         for region in regions:
-            others = outside(other for other in regions if other != region)
-            only_here = fo.and_(others, *(side.formula for side in region))
-            text = condition_text([region], self._names)
-            edges = [(-side).formula for side in region]
-            places = [fo.and_(only_here, edge) for edge in (fo.and_(*edges), *edges, fo.TRUE)]
-            if miss := self._near_miss(text, [*dict.fromkeys(places)], remaining):
+            if miss := self._near_miss(region, regions, remaining):
                 misses.append(miss)
             else:
-                remarks.append(f"{text} may be stricter than necessary.")
-        condition = condition_text(regions, self._names)
-        return replace(self._free, condition=condition, near_misses=misses, remarks=remarks)
+                remarks.append(
+                    f"{condition_text([region], self.names)} may be stricter than necessary."
+                )
+        condition = condition_text(regions, self.names)
+        return replace(self.free, condition=condition, near_misses=misses, remarks=remarks)
 
     def _needed_minimums(self, regions: Sequence[Region]) -> tuple[tuple[str, int], ...]:
         """Leave out each assumed minimum that the condition implies, at any size."""
-        terms = {name: term for term, name in self._names.items()}
+        terms = {name: term for term, name in self.names.items()}
         too_small = {
             (name, least): (Linear({terms[name]: 1}, 1 - least),)
-            for name, least in self._free.minimums
+            for name, least in self.free.minimums
         }
         for minimum, region in [*too_small.items()]:
             others = (other for other in too_small.values() if other != region)
@@ -306,39 +358,27 @@ class _Solver:
 
     def _stopped_action(self, free: FreeConstants, remaining: Remaining) -> str:
         """Return an action of a race that the condition seems to prevent at the race's size."""
-        for search, instance in self._searches.items():
+        for instance, racing in self.racing().items():
             model, seen = race_model(replace(instance, free=free)), set[str]()
-            racing = [
-                name.removesuffix(RAISES)
-                for race in search.unsafe.values()
-                for name in race.actions
-            ]
             # A trace to the last action usually contains the others.
             for name in (name for name in reversed(racing) if name not in seen):
                 if (reached := refuted_after_waiting(model, name, remaining)) is None:
-                    sizes = sizes_in_words(self._sizes(search))
+                    sizes = sizes_in_words(SpecScenario(instance).sizes)
                     return f"{name} with {sizes}" if sizes else name
                 seen.update(step.action for step in reached.trace.steps)
         return ""
 
     def _near_miss(
-        self, text: str, places: Sequence[fo.Term], remaining: Remaining
+        self, region: Region, regions: Sequence[Region], remaining: Remaining
     ) -> NearMiss | None:
+        text = condition_text([region], self.names)
+        is_fitted = any(term.op is fo.Op.SUM for side in region for term in side.factors)
         with suppress(GaveUp):
-            for place, search in product(places, self._searches):
+            for place, search in product(places_outside(region, regions), self._searches):
                 race = search.simplest_race(place, remaining)
-                if race and (miss := self._replayed(search, race, text)):
-                    return miss
+                if race and (miss := near_miss(self._searches[search], race, text)):
+                    return replace(miss, is_only_for_small_sizes=is_fitted)
         return None
-
-    def _replayed(self, search: RaceSearch, race: Race, inequality: str) -> NearMiss | None:
-        model = race_model(self._searches[search], errors=race.violated == NO_ERRORS)
-        if (trace := replayed(model, race)) is None:
-            return None
-        values = self._constants_in(race.start)
-        return NearMiss(
-            inequality, values, self._sizes(search), claim_name(race.violated), len(trace)
-        )
 
 
 def _counted_sorts(instance: SpecInstance) -> list[fo.Members]:

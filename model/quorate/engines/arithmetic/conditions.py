@@ -29,7 +29,7 @@ def simplified(
 ) -> list[Region]:
     """Return few regions with few sides that cover the same initial states."""
     safe = outside(regions)
-    needed = _without_redundant([_widened(region, safe, example) for region in regions], example)
+    needed = pruned(regions, safe, example)
     plain = [region for region in needed if len(region) <= 1]
     sizes = [unknown for unknown in unknowns if unknown.op is Op.SUM]
     if () in needed or (plain == needed and not sizes):
@@ -48,6 +48,11 @@ def simplified(
         if sides := _fitted(1, unknowns, safe, matters, example, remaining):
             return [tuple(sides)]
     return needed
+
+
+def pruned(regions: Sequence[Region], safe: Term, example: Example) -> list[Region]:
+    """Drop the sides that keep no `safe` values out of their region, and then redundant regions."""
+    return _without_redundant([_widened(region, safe, example) for region in regions], example)
 
 
 def extrapolated(earlier: Sequence[Region], later: Sequence[Region]) -> list[Region]:
@@ -146,15 +151,17 @@ def condition_text(regions: Sequence[Region], names: Mapping[Term, str]) -> str:
 def _comparison_text(
     inequality: Linear, names: Mapping[Term, str], *, is_equation: bool = False
 ) -> str:
-    """Write the side with more of the constants first, as in `r + w > len(Node)`."""
+    """Write a size last, as in `r + w > len(Node)`, or else the side with fewer constants."""
 
     def text(side: Linear) -> str:
-        pairs = ((side.factors.get(term), name) for term, name in names.items())
+        sizes_first = sorted(names, key=lambda term: term.op is not Op.SUM)
+        pairs = ((side.factors.get(term), names[term]) for term in sizes_first)
         parts = [name if factor == 1 else f"{factor} * {name}" for factor, name in pairs if factor]
         return " + ".join([*parts, str(side.constant)] if side.constant or not parts else parts)
 
     def constants(side: Linear) -> int:
-        return sum(term.op is Op.APPLY for term in side.factors)
+        has_size = any(term.op is Op.SUM for term in side.factors)
+        return 0 if has_size else len(side.factors)
 
     is_bound = len(inequality.factors) == 1
     is_strict = inequality.constant > 0 and not (is_bound or is_equation)

@@ -90,28 +90,48 @@ class RaceSearch:
         self._tests.append(fo.Transition(f"test {len(self._tests)}", action.parameters, guard, {}))
         self._tested[self._tests[-1].name] = name, action.name
 
+    def _holds(self, condition: Term) -> Formula:
+        """Translate a condition on the initial state."""
+        return self._steps.holds(condition)
+
+    def _region(self, race: Race) -> Region:
+        return region_of(self._system, self.sizes, race.start, race.calls, self.constants)
+
     def start_with(self, condition: Term, remaining: Remaining) -> Scope | None:
         """Return an initial state that satisfies the condition, if there is one."""
-        model = model_of(self._starts, remaining, self._steps.holds(condition))
+        model = model_of(self._starts, remaining, self._holds(condition))
         return None if model is None else scope_of(self._steps.state(model, 0), self.sizes)
 
     def allows(self, condition: Term) -> bool:
         """Whether an initial state may satisfy the condition."""
-        return bool(solved(self._starts, _BRIEFLY, self._steps.holds(condition)) != z3.unsat)
+        return bool(solved(self._starts, _BRIEFLY, self._holds(condition)) != z3.unsat)
 
     def deepen(self, known: Iterable[Region], remaining: Remaining) -> None:
         """Search one step deeper, for all values outside the regions that are `known` to fail."""
-        steps, depth, solver = self._steps, len(self._solvers), z3.SimpleSolver()
+        depth, condition = self._unrolled(), outside(known)
+        while race := self._race(depth, remaining, self._holds(condition)):
+            race = self._with_short_waits(race, self._holds(condition), remaining)
+            region = self._region(race)
+            self.unsafe[region] = race
+            condition = fo.and_(condition, outside([region]))
+
+    def has_race(self, condition: Term, most_steps: int, remaining: Remaining) -> bool:
+        """Whether some values that satisfy the condition have a race of at most this depth."""
+        for depth in range(most_steps + 1):
+            if depth == len(self._solvers):
+                self._unrolled()
+            if model_of(self._solvers[depth], remaining, self._holds(condition)) is not None:
+                return True
+        return False
+
+    def _unrolled(self) -> int:
+        """Add the solver for one more depth, and return that depth."""
+        steps, solver = self._steps, z3.SimpleSolver()
         solver.add(steps.initial(), *self._path, steps.step(self._tests, len(self._path)))
         self._solvers.append(solver)
         for actions in self._round:
             self._path.append(steps.step(actions, len(self._path)))
-        condition = outside(known)
-        while race := self._race(depth, remaining, steps.holds(condition)):
-            race = self._with_short_waits(race, steps.holds(condition), remaining)
-            region = region_of(self._system, self.sizes, race.start, race.calls, self.constants)
-            self.unsafe[region] = race
-            condition = fo.and_(condition, outside([region]))
+        return len(self._solvers) - 1
 
     def _with_short_waits(self, race: Race, condition: Formula, remaining: Remaining) -> Race:
         """z3 may choose needlessly long timers, and a replay has to take each of their ticks."""
@@ -126,9 +146,8 @@ class RaceSearch:
 
     def simplest_race(self, condition: Term, remaining: Remaining) -> Race | None:
         """Return a counterexample under the condition, with small constants and few ticks."""
-        steps = self._steps
         for depth in sorted({race.depth for race in self.unsafe.values()}):
-            assumed = [steps.holds(condition)]
+            assumed = [self._holds(condition)]
             if (race := self._race(depth, remaining, *assumed)) is None:
                 continue
             for wishes in self._simplifications(depth):
@@ -155,7 +174,7 @@ class RaceSearch:
         for wish in wishes:
             if self.allows(fo.and_(assumed, wish)):
                 assumed = fo.and_(assumed, wish)
-        model = model_of(self._starts, countdown(_BRIEFLY), self._steps.holds(assumed))
+        model = model_of(self._starts, countdown(_BRIEFLY), self._holds(assumed))
         return {} if model is None else self._steps.state(model, 0)
 
     def has_values_besides(self, searches: Sequence["RaceSearch"], remaining: Remaining) -> bool:

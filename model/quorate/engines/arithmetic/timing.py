@@ -1,0 +1,165 @@
+"""Finds the numbers of a system that measure time, from how they meet its clock."""
+
+from collections.abc import Hashable, Iterable, Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from typing import TypeAlias
+
+from quorate.engines.inference.atoms import conjuncts, subterms
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.linear import is_number
+from quorate.system.first_order.terms import Op, Term
+
+_Meeting: TypeAlias = tuple[Hashable, tuple[Term, ...]]
+"""Terms that have the same unit, after the part of the system that they occur in."""
+_START, _PROPERTIES = object(), object()
+
+
+@dataclass(frozen=True)
+class Timing:
+    """A system with its `clock` and the formulas of its `properties`.
+
+    Two numbers have the same unit if they are added, compared or assigned to each other. All
+    numbers that a tick changes measure time.
+    """
+
+    system: fo.FirstOrderSystem
+    clock: fo.Symbol
+    properties: tuple[Term, ...]
+
+    @cached_property
+    def ticks(self) -> list[fo.Transition]:
+        return [action for action in self.system.actions if self.clock in action.updates]
+
+    @cached_property
+    def constants(self) -> list[fo.Symbol]:
+        """The single numbers that no action changes."""
+        changing = {symbol for action in self.system.actions for symbol in action.updates}
+        fixed = (symbol for symbol in self.system.variables if symbol not in changing)
+        return [s for s in fixed if isinstance(s.result, fo.Numbers) and not s.arguments]
+
+    @cached_property
+    def durations(self) -> list[fo.Symbol]:
+        return [constant for constant in self.constants if constant in self._times]
+
+    @cached_property
+    def literals(self) -> set[tuple[int, bool]]:
+        """The durations that are written as numbers, each with whether a tick has it."""
+        ticks, found = {tick.name for tick in self.ticks}, set()
+        for place, terms in self._timed_meetings:
+            for term in terms:
+                # Alone, -1 usually stands for "never".
+                numbers = (leaf.data for leaf in self._leaves(term) if leaf.op is Op.LITERAL)
+                if term is not fo.number(-1):
+                    found |= {(abs(number), place in ticks) for number in numbers if number}
+        return found - {(1, True)}
+
+    @cached_property
+    def can_be_scaled(self) -> bool:
+        """Whether the `durations` are all that a finer tick would multiply."""
+        bounded = (s for s in self.system.variables if s in self._times and _has_limit(s.result))
+        if self.literals or any(bounded):
+            return False
+        for _, terms in self._timed_meetings:
+            for term in subterms(terms):
+                # The divisor in `now % 10` is a duration too.
+                if term.op is Op.DIVIDE and not term.symbols <= {*self.constants}:
+                    return False
+                if term.op is Op.MULTIPLY and all(map(self._mentions_time, term.arguments)):
+                    return False
+        return True
+
+    def _mentions_time(self, term: Term) -> bool:
+        return not self._times.isdisjoint(term.symbols)
+
+    @cached_property
+    def _timed_meetings(self) -> list[_Meeting]:
+        return [meeting for meeting in self._meetings if self._times & self._units(meeting)]
+
+    @cached_property
+    def _times(self) -> set[Hashable]:
+        """The symbols, bound variables and argument positions that measure time."""
+        changed = (symbol for tick in self.ticks for symbol in tick.updates)
+        self.__dict__["_times"] = times = {s for s in changed if is_number(s.result)} | set[
+            Hashable
+        ]()
+        # A product belongs to the factor that is a time elsewhere, so products are left to the end.
+        for meetings in ([m for m in self._meetings if not _has_product(m)], self._meetings):
+            while new := next(
+                (u for u in map(self._units, meetings) if u & times and u - times), None
+            ):
+                times |= new
+        return times
+
+    def _units(self, meeting: _Meeting) -> set[Hashable]:
+        place, terms = meeting
+        leaves = [leaf for term in terms for leaf in self._leaves(term)]
+        symbols = {leaf.data for leaf in leaves if leaf.op is Op.APPLY}
+        return symbols | {(place, leaf) for leaf in leaves if leaf.op is Op.VARIABLE}
+
+    def _leaves(self, term: Term) -> Iterator[Term]:
+        """Yield the literals, variables and symbols that have the same unit as the term."""
+        parts = term.arguments
+        match term.op:
+            case Op.LITERAL | Op.VARIABLE | Op.APPLY:
+                yield term
+                return
+            case Op.IF | Op.SUM | Op.MIN | Op.MAX:
+                parts = parts[1:]
+            case Op.DIVIDE:
+                parts = parts[:1]
+            case Op.MULTIPLY:
+                factors = [part for part in parts if part.op is not Op.LITERAL]
+                parts = (max(factors, key=self._mentions_time),)
+        for part in parts:
+            yield from self._leaves(part)
+
+    @cached_property
+    def _meetings(self) -> list[_Meeting]:
+        meetings = [*_meetings_in(_PROPERTIES, self.properties)]
+        meetings += _meetings_in(_START, filter(self._limits_time, conjuncts(self.system.initial)))
+        for action in self.system.actions:
+            # The size of a tick is not a duration of the protocol.
+            steps = {*action.parameters} if action in self.ticks else set()
+            guards = (part for part in conjuncts(action.guard) if not part.symbols <= steps)
+            meetings += _meetings_in(action.name, [*guards, *action.updates.values()])
+            for symbol, value in action.updates.items():
+                applied = symbol(*symbol.parameters)
+                meetings += _meetings_in(action.name, [applied])
+                meetings += [(action.name, (applied, value))] if is_number(symbol.result) else []
+        return meetings
+
+    def _limits_time(self, requirement: Term) -> bool:
+        """Neither the start of the clock nor a constant's minimum matters for a finer tick."""
+        if requirement.symbols == {self.clock}:
+            return False
+        is_negated = requirement.op is Op.NOT
+        comparison = requirement.arguments[0] if is_negated else requirement
+        if comparison.op is not Op.LESS:
+            return True
+        minimum, bounded = comparison.arguments[:: -1 if is_negated else 1]
+        return not (minimum.op is Op.LITERAL and minimum.data >= 0 and bounded.op is Op.APPLY)
+
+
+def _meetings_in(place: Hashable, roots: Iterable[Term]) -> Iterator[_Meeting]:
+    for term in subterms(roots):
+        if term.op in (Op.LESS, Op.EQUAL) and is_number(term.arguments[0].domain):
+            yield place, term.arguments
+        elif term.op is Op.APPLY:
+            # A set of timestamps has them as its arguments.
+            for position, argument in enumerate(term.arguments):
+                if is_number(argument.domain):
+                    yield (
+                        place,
+                        (fo.Symbol(f"{term.data.name} {position}", (), fo.Numbers())(), argument),
+                    )
+
+
+def _has_product(meeting: _Meeting) -> bool:
+    products = (term for term in subterms(meeting[1]) if term.op is Op.MULTIPLY)
+    return any(all(factor.symbols for factor in term.arguments) for term in products)
+
+
+def _has_limit(domain: fo.Domain) -> bool:
+    inner = domain.inner if isinstance(domain, fo.Maybe) else domain
+    return isinstance(inner, fo.Numbers) and inner.high is not None
