@@ -58,6 +58,10 @@ def checked(folder, *lines):
         (*["LVM-activate vgname=vg activation_mode=shared"] * 2, ""),
         (*["VirtualDomain config=/etc/vm.xml"] * 2, "the virtual machine /etc/vm.xml"),
         (*["VirtualDomain config=removed"] * 2, ""),
+        (mount("/dev/sdb"), "iSCSILogicalUnit path=/dev/sdb", "the device /dev/sdb"),
+        ("Raid1 raiddev=/dev/md0", "mdraid md_dev=/dev/md0", "the array /dev/md0"),
+        (*["aws-vpc-move-ip ip=192.0.2.9"] * 2, "the cloud address 192.0.2.9"),
+        ("aws-vpc-move-ip ip=192.0.2.9", "IPaddr2 ip=192.0.2.9", ""),
     ],
 )
 def test_two_owners_of_one_thing_are_rivals_under_any_spelling(one, two, thing):
@@ -118,7 +122,10 @@ def test_a_proof_from_before_rivals_were_known_opens_with_a_doubt():
             ["the promotion of drbd"],
         ),
         ([VM, DRBD], []),
-        ([VM, DRBD, "colocation c 100: app mirror:Promoted"], []),
+        ([VM, DRBD, "colocation c 100: app mirror:Promoted"], ["the promotion of drbd"]),
+        ([VM, DRBD, "order o Mandatory: mirror:promote app:start"], ["the promotion of drbd"]),
+        ([VM, DRBD, "order o Mandatory: mirror app"], []),
+        (["primitive app iSCSILogicalUnit path=/dev/drbd0", DRBD], ["the promotion of drbd"]),
         ([VM, PRIMARY, "colocation c inf: app replicas:Promoted"], []),
         (["primitive app IPaddr2", DRBD, "colocation c inf: app mirror:Promoted"], []),
         (
@@ -182,6 +189,41 @@ def test_a_sticky_address_gets_a_warning_and_a_verified_fix(tmp_path, stickiness
     assert any("ip can run on" in warning for warning in warnings) == bool(decision)
     forgotten = quorate.advise(path).forgotten
     assert (forgotten.decisions[0] if forgotten else "") == decision
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("lines", "decision"),
+    [
+        (
+            [
+                *(f"primitive vg{n} LVM-activate vgname=vg" for n in "12"),
+                *(f"primitive fs{n} {mount(f'/dev/vg/lv{n}')}" for n in "12"),
+                *(f"group g{n} vg{n} fs{n}" for n in "12"),
+            ],
+            "give vg2 its own volume group and fs2 its own device",
+        ),
+        (
+            [
+                f"primitive fs {mount('/dev/sdb', 'gfs2')}",
+                "primitive dlm ocf:pacemaker:controld",
+                "group base fs dlm\nclone bases base",
+            ],
+            "put dlm before fs in base",
+        ),
+        (
+            [
+                f"{PRIMARY}\n{ADDRESS}\ncolocation c 2000: ip replicas:Promoted",
+                "location cli-prefer-ip ip inf: a",
+            ],
+            "remove the constraint cli-prefer-ip",
+        ),
+    ],
+    ids=["copied volume group", "group order", "leftover preference"],
+)
+def test_the_fix_removes_the_cause(tmp_path, lines, decision):
+    advice = quorate.advise(checked(tmp_path, *lines)[0])
+    assert (advice.forgotten or advice.repairs[0]).decisions == (decision,)
 
 
 @pytest.mark.slow

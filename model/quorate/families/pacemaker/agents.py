@@ -95,25 +95,33 @@ def _block_device(device: str) -> str:
     return device if device.startswith("/dev/") else ""
 
 
-def _file_system(member: Primitive) -> Iterator[Fact]:
-    fstype, device = member.parameter("fstype"), _block_device(member.parameter("device"))
-    mounts = f"mounts {written(member.parameter('device'))}"
-    folders = device.split("/")[2:]
-    yield Provides(Thing("mount point", member.parameter("directory").rstrip("/")))
+def _device(member: Primitive, parameter: str, verb: str, *, is_shared: bool) -> Iterator[Fact]:
+    device = _block_device(member.parameter(parameter))
+    does, folders = f"{verb} {written(member.parameter(parameter))}", device.split("/")[2:]
     if device.startswith("/dev/drbd"):
         resource = folders[2] if device.startswith("/dev/drbd/by-res/") else ""
         mirror = DRBD_DEVICE._replace(name=resource)
-        yield Uses((mirror,), f"{mounts}, which is accessible only where DRBD is promoted")
+        yield Uses((mirror,), f"{does}, which is accessible only where DRBD is promoted")
     elif len(folders) > 1:
         group = Thing("volume group", folders[0])
-        yield Uses((group,), f"{mounts}, a logical volume in that volume group")
+        yield Uses((group,), f"{does}, a logical volume in that volume group")
+    if not is_shared:
+        yield Owns(Thing("device", device), parameter)
+
+
+def _file_system(member: Primitive) -> Iterator[Fact]:
+    fstype = member.parameter("fstype")
+    yield Provides(Thing("mount point", member.parameter("directory").rstrip("/")))
+    yield from _device(member, "device", "mounts", is_shared=fstype in _SHAREABLE)
     if fstype in {"gfs2", "ocfs2"}:
         reason = f"mounts a file system of the type {fstype}, which needs a lock manager"
         yield Uses((DLM,), reason, is_required=True)
         if fstype == "ocfs2":
             yield Uses((_O2CB,), reason)
-    if device and fstype not in _SHAREABLE:
-        yield Owns(Thing("device", device), "device")
+
+
+def _logical_unit(member: Primitive) -> Iterator[Fact]:
+    return _device(member, "path", "exports", is_shared=False)
 
 
 def _volume_group(member: Primitive) -> Iterator[Fact]:
@@ -142,16 +150,6 @@ def _drbd(member: Primitive) -> Iterator[Fact]:
     yield Owns(own, "drbd_resource", "promote")
 
 
-def _address(member: Primitive) -> Iterator[Fact]:
-    # The servers behind a load balancer share an address on purpose.
-    if member.parameter("nic") == "lo" or member.parameter("lvs_support").lower() in TRUE:
-        return
-    # A placeholder in a shared configuration does not show that two addresses are equal.
-    with suppress(ValueError):
-        address = ip_address(address_of(member).partition("/")[0])
-        yield Owns(Thing("address", str(address)), agent_of(member).parameters[0])
-
-
 @dataclass(frozen=True)
 class Agent:
     """A resource agent. `facts` reads what one of its resources uses and provides.
@@ -171,6 +169,19 @@ def _owner(kind: Kind, noun: str, parameter: str) -> Agent:
     return Agent(kind, facts, (parameter,))
 
 
+def _address(noun: str, parameter: str, *others: str) -> Agent:
+    def facts(member: Primitive) -> Iterator[Fact]:
+        # The servers behind a load balancer share an address on purpose.
+        if member.parameter("nic") == "lo" or member.parameter("lvs_support").lower() in TRUE:
+            return
+        # A placeholder in a published configuration does not show that two addresses are equal.
+        with suppress(ValueError):
+            address = ip_address(member.parameter(parameter).partition("/")[0])
+            yield Owns(Thing(noun, str(address)), parameter)
+
+    return Agent("address", facts, (parameter, *others))
+
+
 def _lock_manager(thing: Thing) -> Agent:
     def facts(_: Primitive) -> Iterator[Fact]:
         yield Provides(thing)
@@ -185,13 +196,15 @@ def _each(names: str, agent: Agent) -> dict[str, Agent]:
 
 
 AGENTS: Mapping[str, Agent] = {
-    **_each("IPaddr IPaddr2", Agent("address", _address, ("ip", "nic", "lvs_support"))),
-    "IPv6addr": Agent("address", _address, ("ipv6addr", "nic")),
-    **_each("aws-vpc-move-ip awsvip awseip azure-lb aliyun-vpc-move-ip", Agent("address")),
-    **_each(
-        "gcp-vpc-move-ip gcp-vpc-move-vip gcp-vpc-move-route powervs-move-ip", Agent("address")
-    ),
-    **_each("IPsrcaddr Route SendArp portblock VIPcheck MailTo", Agent("network")),
+    **_each("IPaddr IPaddr2", _address("address", "ip", "nic", "lvs_support")),
+    "IPv6addr": _address("address", "ipv6addr", "nic"),
+    **_each("aws-vpc-move-ip gcp-vpc-move-route powervs-move-ip", _address("cloud address", "ip")),
+    "awsvip": _address("cloud address", "secondary_private_ip"),
+    "gcp-vpc-move-vip": _address("cloud address", "alias_ip"),
+    **_each("awseip azure-lb aliyun-vpc-move-ip gcp-vpc-move-ip", Agent("address")),
+    **_each("IPsrcaddr Route SendArp portblock VIPcheck MailTo VIPArip", Agent("network")),
+    **_each("aws-vpc-route53 dnsupdate gcp-ilb ocivip iface-bridge iface-vlan", Agent("network")),
+    **_each("iface-macvlan openstack-floating-ip openstack-virtual-ip", Agent("network")),
     **_each("controld dlm", _lock_manager(DLM)),
     **_each("lvmlockd clvm clvmd", _lock_manager(_LVM_LOCKS)),
     "o2cb": _lock_manager(_O2CB),
@@ -206,7 +219,9 @@ AGENTS: Mapping[str, Agent] = {
     "ZFS": _owner("volume", "pool", "pool"),
     "iscsi": Agent("volume"),
     "drbd": Agent("mirror", _drbd),
-    "Raid1": Agent("mirror"),
+    "Raid1": _owner("mirror", "array", "raiddev"),
+    "mdraid": _owner("mirror", "array", "md_dev"),
+    "iSCSILogicalUnit": Agent("service", _logical_unit, ("path",)),
     "VirtualDomain": _owner("service", "virtual machine", "config"),
 }
 

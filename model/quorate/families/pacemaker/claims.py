@@ -473,13 +473,12 @@ def _stays(config: Config, resource: Resource) -> Claim:
 def _follows(config: Config, resource: Resource) -> Claim:
     scenario, name = PacemakerScenario(config, "follow", resource.name), written(resource.name)
     primary = _resource_name(config, scenario.follower.primary)
-    constraint = written(scenario.follower.colocation.id)
     return _claim(
         scenario,
         "follows",
         _FOLLOWS,
         cover="has_taken_over",
-        remedy=f"Raise the score of {constraint} above the stickiness.",
+        remedy=scenario.follower.remedy,
         name="follows-after-takeover",
         sentence=f"when {primary} moves to another node, {name} follows it",
         why="otherwise clients still reach the old node",

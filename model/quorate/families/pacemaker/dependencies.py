@@ -75,7 +75,7 @@ class Dependencies:
                 yield Need(user.name, provider, reason)
 
     def _mirror_needs(self, resource: Resource, declared: Sequence[Need]) -> Iterator[Need]:
-        """A resource that must run with DRBD uses its device, even if no parameter says so (U3)."""
+        """A resource that is tied to DRBD uses its device, even if no parameter says so (U3)."""
         mirrors = self._providers.get(DRBD_DEVICE, set())
         known = [need for need in declared if need.provider in mirrors]
         for name, mirror in self._beside_mirrors.get(resource.name, ()):
@@ -85,30 +85,36 @@ class Dependencies:
             for user in self.config.members(name):
                 has_mirror = any(need.user == user.name for need in known)
                 if _may_use_a_disk(user) and not has_mirror:
-                    reason = (
-                        "must run with DRBD, whose device is accessible only where it is promoted"
-                    )
+                    reason = "is tied to DRBD, whose device is accessible only where it is promoted"
                     yield Need(user.name, mirror, reason)
                     break
 
     @cached_property
     def _beside_mirrors(self) -> Mapping[str, Collection[tuple[str, Operation]]]:
-        """For each resource, its colocated parts and the promotions of DRBD that they run with."""
+        """For each resource, its parts that a constraint ties to a promotion of DRBD."""
         config, found = self.config, defaultdict[str, dict[tuple[str, Operation], None]](dict)
         for mirror in sorted(self._providers.get(DRBD_DEVICE, ())):
-            for name in self._colocated_with(mirror):
+            for name in (*self._colocated_with(mirror), *self._ordered_after(mirror)):
                 found[config.resource[name].name][name, mirror] = None
         return found
+
+    def _ordered_after(self, mirror: Operation) -> Iterator[str]:
+        top = self.config.resource
+        for order in self.config.orders:
+            is_after = top[order.first] is top[mirror.primitive] and order.first_action == "promote"
+            if is_after and order.then_action == "start" and not top[order.then].clone:
+                yield order.then
 
     def _colocated_with(self, mirror: Operation) -> Iterator[str]:
         """Yield the name of each resource or group member that must run with the promoted DRBD."""
         top, ordering = self.config.resource, ordering_of(self.config)
         clone, direct = top[mirror.primitive], []
-        for colocation in self._mandatory.get(clone.name, ()):
+        for colocation in self._followers.get(clone.name, ()):
             follower, role = top[colocation.resource], colocation.primary_role
             # A clone that runs beside every instance cannot be meant to use the device.
             has_volume = any(agent_of(member).kind == "volume" for member in follower.members)
-            if role == "Promoted" or (role == "Started" and (has_volume or not follower.clone)):
+            is_user = colocation.score >= INFINITY and (has_volume or not follower.clone)
+            if role == "Promoted" or (role == "Started" and is_user):
                 direct.append(colocation)
         for colocation in closure(direct, self._passed_on):
             if colocation.role == "Started" and top[colocation.resource] is not clone:
@@ -128,15 +134,15 @@ class Dependencies:
         """
         between = self.config.resource[earlier.resource]
         is_helper = not any(map(_may_use_a_disk, between.members))
-        onward = self._mandatory.get(between.name, ())
+        onward = (c for c in self._followers.get(between.name, ()) if c.score >= INFINITY)
         return [later for later in onward if is_helper or later.id == earlier.id]
 
     @cached_property
-    def _mandatory(self) -> Mapping[str, list[Colocation]]:
-        """The mandatory colocations with each resource as their primary."""
+    def _followers(self) -> Mapping[str, list[Colocation]]:
+        """The positive colocations with each resource as their primary."""
         by_primary = defaultdict(list)
         for colocation in self.config.colocations:
-            if colocation.score >= INFINITY:
+            if colocation.score > 0:
                 by_primary[self.config.resource[colocation.primary].name].append(colocation)
         return by_primary
 

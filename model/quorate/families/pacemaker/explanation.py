@@ -541,7 +541,7 @@ def _left_behind(scenario: Subsystem, run: SpecRun) -> Told:
         f"{written(owner)} while {primary} is on {written(new)}.",
         f"It scores {here} on {written(owner)} ({enumerated(parts or ['no constraint'])}), and "
         f"{there} on {written(new)} with the constraint {constraint}.",
-        f"Raise the score of {constraint}, or lower the stickiness.",
+        follower.remedy,
     ]
     return Told(config.names, rows, conclusion, [owner], {owner: f"without {primary}"})
 

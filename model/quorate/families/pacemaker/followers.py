@@ -14,6 +14,7 @@ from quorate.families.pacemaker.config import (
 )
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.units import Key, key_named
+from quorate.text import enumerated, written
 
 
 @dataclass(frozen=True)
@@ -30,6 +31,15 @@ class Follower:
     stickiness: int
     scores: dict[str, int]
     primary_nodes: frozenset[str]
+    preferences: tuple[str, ...]
+    """The ids of the location constraints that prefer some of these nodes."""
+
+    @property
+    def remedy(self) -> str:
+        constraint = written(self.colocation.id)
+        if names := [*map(written, self.preferences)]:
+            return f"Remove {enumerated(names)}, or raise the score of {constraint}."
+        return f"Raise the score of {constraint} above the stickiness."
 
     def score_on(self, node: str, *, is_active: bool, has_primary: bool) -> int:
         stickiness = self.stickiness if is_active else 0
@@ -89,4 +99,5 @@ def follower_of(config: Config, resource: Resource) -> Follower | None:
     if len(primary_nodes) < 2:
         return None
     stickiness = add_scores(*map(scheduler.stickiness, members))
-    return Follower(colocation, primary, tuple(members), stickiness, scores, primary_nodes)
+    ids = sorted({location.id for location in locations if location.node in scores})
+    return Follower(colocation, primary, (*members,), stickiness, scores, primary_nodes, (*ids,))

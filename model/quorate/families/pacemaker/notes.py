@@ -51,7 +51,7 @@ def _rivals(config: Config, file: Place) -> Iterator[Note]:
         if is_certain:
             continue
         earlier, later = (config.primitive[key.primitive] for key in (first, second))
-        users = f"{written(earlier.name)} and {written(later.name)}"
+        users = f"the resources {written(earlier.name)} and {written(later.name)}"
         remedy = f"give {written(later.name)} its own {owned.thing.noun}"
         if first == second:
             users = f"the instances of {written(later.name)}"
@@ -70,8 +70,8 @@ def _missing_lock_managers(config: Config, file: Place) -> Iterator[Note]:
     for member in config.primitive.values():
         for uses in dependencies_of(config).unprovided(member):
             text = (
-                f"{written(member.name)} {uses.reason}, but no resource starts {uses.things[0]}; "
-                "add it as a clone, and order it first"
+                f"the resource {written(member.name)} {uses.reason}, but no resource starts "
+                f"{uses.things[0]}; add it as a clone, and order it first"
             )
             place, about = member.place or file, (member.name,)
             yield Note(NoteKind.WARNING, place, text, id="no-lock-manager", about=about)

@@ -144,6 +144,19 @@ def set_parameter(member: Primitive, name: str, placeholder: str) -> Commands:
     return steps(make, undo)
 
 
+def move_in_group(group: str, member: str, *, before: str, after: str) -> Commands:
+    """Move a member `before` another one. It has been directly `after` a third."""
+    own = shlex.quote(group), shlex.quote(member)
+
+    def moving(word: str, other: str) -> Steps:
+        modify = f"crm configure modgroup {own[0]}"
+        place = f"{word} {shlex.quote(other)}"
+        crm = f"{modify} remove {own[1]} && {modify} add {own[1]} {place}"
+        return _either(f"resource group add {' '.join(own)} --{place}", crm)
+
+    return steps(moving("before", before), moving("after", after))
+
+
 def set_score(colocation: Colocation, score: int) -> Commands:
     """Neither pcs nor crmsh can change a score without removing the constraint for a moment."""
 

@@ -9,6 +9,7 @@ from quorate.checker.family import Edit
 from quorate.families.corosync.advice import quorum_edits
 from quorate.families.pacemaker.advice import commands, fencing
 from quorate.families.pacemaker.advice.commands import constraints, edit, free_id, swapped
+from quorate.families.pacemaker.agents import owned_by, used_by
 from quorate.families.pacemaker.config import (
     INFINITY,
     Colocation,
@@ -108,21 +109,29 @@ def _copies(config: Config) -> Iterator[Edit[Config]]:
     for rivalry in rivalries_of(config):
         if rivalry.is_certain:
             by_resource[config.resource[rivalry.second.primitive].name].append(rivalry)
-    for rivalries in by_resource.values():
+    for name, rivalries in by_resource.items():
+        owned = [(rivalry.second.primitive, rivalry.owned) for rivalry in rivalries]
+        # A mount that names the old volume group has to move with its group.
+        things = {fact.thing for _, fact in owned}
+        for member in config.resource[name].members:
+            if any(things.intersection(uses.things) for uses in used_by(member)):
+                owned += ((member.name, fact) for fact in owned_by(member))
         changed, decisions, parts = config, [], []
-        for _, key, (thing, parameter, _), _ in rivalries:
-            member, new = changed.primitive[key.primitive], f"<{parameter}-of-{key.primitive}>"
-            fields = {
-                field: tuple((name, new if name == parameter else old) for name, old in pairs)
-                for field, pairs in (
-                    ("parameters", member.parameters),
-                    ("agent_parameters", member.agent_parameters),
-                )
-            }
-            changed = replace(changed, resources=_with_member(changed, member, **fields))
-            decisions.append(f"{written(member.name)} its own {thing.noun}")
-            parts.append(commands.set_parameter(member, parameter, new))
+        for owner, (thing, parameter, _) in dict.fromkeys(owned):
+            member, placeholder = changed.primitive[owner], f"<{parameter}-of-{owner}>"
+            changed = _with_parameter(changed, member, parameter, placeholder)
+            decisions.append(f"{written(owner)} its own {thing.noun}")
+            parts.append(commands.set_parameter(member, parameter, placeholder))
         yield edit(changed, f"give {enumerated(decisions)}", *parts)
+
+
+def _with_parameter(config: Config, member: Primitive, name: str, value: str) -> Config:
+    old, new = (name, member.parameter(name)), (name, value)
+    parameters, others = (
+        swapped(own, old, new) for own in (member.parameters, member.agent_parameters)
+    )
+    resources = _with_member(config, member, parameters=parameters, agent_parameters=others)
+    return replace(config, resources=resources)
 
 
 def precautions_of(config: Config) -> Iterator[tuple[Edit[Config], str]]:
@@ -131,8 +140,12 @@ def precautions_of(config: Config) -> Iterator[tuple[Edit[Config], str]]:
     The score stays finite, because a mandatory colocation would also stop the resource whenever
     its primary runs nowhere.
     """
+    followers = [*filter(None, (follower_of(config, resource) for resource in config.resources))]
+    for name in (name for follower in followers for name in follower.preferences):
+        if name.startswith("cli-"):
+            yield _without(config, name), "an earlier move command has left a constraint behind"
     changed, decisions, parts = config, [], []
-    for follower in filter(None, (follower_of(config, r) for r in config.resources)):
+    for follower in followers:
         old, scores = follower.colocation, follower.scores.values()
         against = follower.stickiness + max(scores) - min(scores)
         if old.score <= against < INFINITY // 2 and _is_pair(config, old.id):
@@ -175,6 +188,7 @@ def _missing_constraints(config: Config) -> Iterator[Edit[Config]]:
         user, provider = config.resource[need.user], config.resource[need.provider.primitive]
         start, used = Operation(need.user, "start"), key_of(config, need.provider)
         if user is provider:
+            yield from _regrouped(config, user, need)
             continue
         if not ordering.starts_and_stops_around(need.provider, start):
             yield _ordered(config, need, user, provider)
@@ -184,6 +198,21 @@ def _missing_constraints(config: Config) -> Iterator[Edit[Config]]:
             if not (is_everywhere or follows_user):
                 role: Role = "Promoted" if used.is_promoted else "Started"
                 yield _colocated(config, user, provider, role)
+
+
+def _regrouped(config: Config, group: Resource, need: Need) -> Iterator[Edit[Config]]:
+    """Move a member of a group before the earlier member that needs it."""
+    members = [*group.members]
+    old, new = (members.index(config.primitive[n]) for n in (need.provider.primitive, need.user))
+    if new < old:
+        moved, previous = members.pop(old), members[old - 1]
+        members.insert(new, moved)
+        yield edit(
+            config,
+            f"put {written(moved.name)} before {written(need.user)} in {written(group.group)}",
+            commands.move_in_group(group.group, moved.name, before=need.user, after=previous.name),
+            resources=swapped(config.resources, group, replace(group, members=tuple(members))),
+        )
 
 
 def _colocated(config: Config, user: Resource, provider: Resource, role: Role) -> Edit[Config]:
