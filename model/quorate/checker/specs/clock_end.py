@@ -1,10 +1,11 @@
 """Finds out whether a spec's clock ends, because a range, a guard or a constraint bounds it."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache
+from itertools import product
 
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.specs.model import compiled, sliced
@@ -78,15 +79,25 @@ def _high(instance: SpecInstance) -> int | None:
 def _end_of(spec: CompiledSpec, timing: Timing) -> ClockEnd | None:
     solver, now = Solver(spec.system.sorts), timing.clock()
 
-    def passes(*times: fo.Term) -> bool:
-        for tick in timing.ticks:
-            later = [fo.less(time, tick.after(now)) for time in (now, *times)]
-            if not isinstance(solver.check([tick.guard, *later], _SECONDS), Unsatisfiable):
-                return True
-        return False
+    def can_tick(condition: Callable[[fo.Transition], fo.Term]) -> bool:
+        ticks = ([t.guard, fo.less(now, t.after(now)), condition(t)] for t in timing.ticks)
+        return any(not isinstance(solver.check(t, _SECONDS), Unsatisfiable) for t in ticks)
+
+    def passes(*times: fo.Term, counter: fo.Term = now) -> bool:
+        return can_tick(lambda tick: fo.and_(*(fo.less(t, tick.after(counter)) for t in times)))
+
+    def always_grows(counter: fo.Term) -> bool:
+        return not can_tick(lambda tick: fo.not_(fo.less(counter, tick.after(counter))))
 
     multiples = (fo.multiply(fo.number(1000), constant()) for constant in timing.constants)
-    if passes(fo.number(_FAR), *multiples):
+    far = fo.number(_FAR), *multiples
+    if passes(*far):
+        # A count of the ticks so far, or of those that are left, can end the clock too.
+        for counter, sign in product(timing.tick_counters, (1, -1)):
+            signed = fo.multiply(fo.number(sign), counter())
+            if always_grows(signed) and not passes(*far, counter=signed):
+                bound = f"the limit on {counter.name}"
+                return ClockEnd(timing.clock.name, None, (bound,), may_cut_a_timer=True)
         return None
     end = ClockEnd(timing.clock.name, None, tuple(_bounds(spec, timing)), may_cut_a_timer=True)
     if passes(fo.number(_FAR)):

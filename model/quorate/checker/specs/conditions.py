@@ -88,7 +88,7 @@ class Problem:
     def _on_a_real_clock(
         self, solver: Solver, regions: list[Region], seconds: float
     ) -> list[Region]:
-        time = PassingTime(solver, countdown(seconds / 4))
+        time = PassingTime(solver, seconds / 8)
         regions = time.without_stopping_alternatives(regions)
         if (fine := self._for_any_tick(solver, regions, seconds / 2)) is None:
             solver.free = replace(solver.free, whole_ticks=True)
@@ -130,7 +130,7 @@ class Problem:
         if fine is None or any(least < 0 for _, least in general.free.minimums):
             return None
         # Unless it is changed here, the check itself proves the condition.
-        if (values or fine != regions) and not general.proves(fine, countdown(seconds)):
+        if (values or fine != regions) and not general.proves(fine, seconds):
             return None
         return solver.pruned([*regions, *with_values(fine, values)], countdown(seconds))
 
@@ -141,4 +141,5 @@ class Problem:
             with suppress(InputError):
                 slice_ = sliced(self._instance([*names, name]))
                 names += [name] if slice_ is None or slice_.is_whole else []
-        return timing_of(compiled_part(self._instance(names)))
+        timing = timing_of(compiled_part(self._instance(names)))
+        return timing and replace(timing, preferred=frozenset(self.free.names))

@@ -11,7 +11,6 @@ from quorate.checker.specs.solving import Solver
 from quorate.engines.arithmetic.races import RaceSearch, outside
 from quorate.engines.arithmetic.regions import Region
 from quorate.engines.arithmetic.steps import GaveUp
-from quorate.engines.contract import Remaining
 from quorate.spec.instance import SpecInstance
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order import terms as fo
@@ -53,10 +52,13 @@ def with_values(regions: Sequence[Region], values: Mapping[fo.Term, int]) -> Ite
 
 
 class PassingTime:
-    """Tests whether time can go on after each action of the races that a `solver` has found."""
+    """Tests whether time can go on after each action of the races that a `solver` has found.
 
-    def __init__(self, solver: Solver, remaining: Remaining) -> None:
-        racing, self._remaining = solver.racing(), remaining
+    Each search may take `seconds`.
+    """
+
+    def __init__(self, solver: Solver, seconds: float) -> None:
+        racing, self._seconds = solver.racing(), seconds
         actions = [*{name: None for names in racing.values() for name in names}]
         self._search = _watching(next(iter(racing)), actions)
         self._most_steps = solver.longest_race + _SPARE_STEPS
@@ -70,7 +72,7 @@ class PassingTime:
 
     def _passes(self, condition: fo.Term, steps: int) -> bool:
         with suppress(GaveUp):
-            return self._search.has_race(condition, steps, countdown(self._remaining() / 2))
+            return self._search.has_race(condition, steps, countdown(self._seconds))
         return False
 
     def stops_after(self, condition: fo.Term) -> str:

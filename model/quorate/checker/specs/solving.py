@@ -11,9 +11,11 @@ from functools import partial
 from itertools import count, product
 
 from quorate.checker.deciding.any_size import AnySizeProver
+from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.deciding.inferred import LemmaFinder, Safety
+from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.specs.claims import claim_name
-from quorate.checker.specs.files import Settings, SpecScenario, sizes_in_words
+from quorate.checker.specs.files import Settings, SpecScenario, claims_of, sizes_in_words
 from quorate.checker.specs.long_waits import refuted_after_waiting, replayed
 from quorate.checker.specs.slotted_model import needs_slots, race_model
 from quorate.engines.arithmetic.conditions import (
@@ -153,7 +155,7 @@ class Solver:
             return [()]
         regions = self._simplified(countdown(seconds / 8))
         is_general = ANY in self._general.sizes.values()
-        if is_general and not self.proves(regions, countdown(seconds / 4)):
+        if is_general and not self._is_general(regions, countdown(seconds / 4)):
             self._keep_listed_sizes()
             is_formula = self._lengths and all(len(region) == 1 for region in regions)
             if not is_formula:
@@ -204,8 +206,7 @@ class Solver:
         for depth in count():
             before = remaining()
             for search, instance in self._searches.items():
-                # Another size seldom matters unless members are counted, and is slower to search.
-                if self._lengths or instance in self._listed or depth >= _HEAD_START:
+                if depth >= self._head_start(instance):
                     search.deepen(self._regions(), remaining)
             if self._without_safe_values():
                 return
@@ -221,6 +222,10 @@ class Solver:
                         self._limits += limits
                         return
                 earlier = regions
+
+    def _head_start(self, instance: SpecInstance) -> int:
+        """Another size seldom matters unless members are counted, and is slower to search."""
+        return 0 if self._lengths or instance in self._listed else _HEAD_START
 
     def _without_safe_values(self) -> list[RaceSearch]:
         """Return the searches whose counterexamples leave no values for one of the listed sizes."""
@@ -305,8 +310,18 @@ class Solver:
                 return False
         return True
 
-    def proves(self, regions: Sequence[Region], remaining: Remaining) -> bool:
-        """Whether the values outside the regions have a checked proof."""
+    def proves(self, regions: Sequence[Region], seconds: float) -> bool:
+        """Whether a check would prove the properties for the values outside the regions."""
+        free = replace(self.free, condition=condition_text(regions, self.names))
+        instances = replace(self._settings, free=free).instances(self._spec)
+        general = [instance for instance in instances if ANY in instance.sizes.values()]
+        claims = (claim for instance in general or instances for claim in claims_of(instance))
+        names = {NO_ERRORS, *map(claim_name, self._methods)}
+        queries = ([Query(claim, QueryKind.CLAIM)] for claim in claims if claim.name in names)
+        answers = (next(decide_batch(query, seconds, certify=False)).answer for query in queries)
+        return all(isinstance(answer, ProofFound) and not answer.bounds for answer in answers)
+
+    def _is_general(self, regions: Sequence[Region], remaining: Remaining) -> bool:
         prover = AnySizeProver(self._scenario(regions).first_order_model(), remaining)
         proofs = (prover.prove(prover.model.properties[name]) for name in self._methods)
         return not any(isinstance(proof, Unknown) for proof in proofs)

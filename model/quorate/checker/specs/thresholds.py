@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from itertools import product
 
 from quorate.checker.specs.solving import Solver, near_miss, places_outside, search_of
 from quorate.engines.arithmetic.conditions import condition_text, pruned
@@ -54,6 +55,10 @@ class ThresholdSolver(Solver):
 
     def _forget_other_sizes(self) -> None:
         """The regions are about all sizes."""
+
+    def _head_start(self, instance: SpecInstance) -> int:
+        """Few races need the most members, whose search is the slowest."""
+        return 2 if instance.sizes[self._sort.name] == _ROLES[-1] else 0
 
     def _regions(self) -> list[Region]:
         return [region for search in self._searches for region in search.unsafe]
@@ -114,9 +119,10 @@ class ThresholdSolver(Solver):
         text = condition_text([region], self.names)
         for search in self._searches:
             assert isinstance(search, WeightedSearch)
-            races = filter(None, (search.simplest_race(place, remaining) for place in places))
-            for race in races:
-                if miss := near_miss(self._with_size(size), search.lifted(race), text):
+            for place, race in product(places, search.unsafe.values()):
+                variant = search.variant(race, place, remaining)
+                miss = variant and near_miss(self._with_size(size), search.lifted(variant), text)
+                if miss:
                     yield miss
 
     def racing(self) -> Mapping[SpecInstance, list[str]]:

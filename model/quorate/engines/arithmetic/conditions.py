@@ -52,7 +52,9 @@ def simplified(
 
 def pruned(regions: Sequence[Region], safe: Term, example: Example) -> list[Region]:
     """Drop the sides that keep no `safe` values out of their region, and then redundant regions."""
-    return _without_redundant([_widened(region, safe, example) for region in regions], example)
+    widened = [_widened(region, safe, example) for region in regions]
+    is_unsafe = fo.not_(outside(regions))
+    return _without_redundant(widened, lambda condition: example(fo.and_(is_unsafe, condition)))
 
 
 def extrapolated(earlier: Sequence[Region], later: Sequence[Region]) -> list[Region]:

@@ -146,17 +146,23 @@ class RaceSearch:
 
     def simplest_race(self, condition: Term, remaining: Remaining) -> Race | None:
         """Return a counterexample under the condition, with small constants and few ticks."""
-        for depth in sorted({race.depth for race in self.unsafe.values()}):
-            assumed = [self._holds(condition)]
-            if (race := self._race(depth, remaining, *assumed)) is None:
-                continue
-            for wishes in self._simplifications(depth):
-                for wish in wishes:
-                    if simpler := self._race(depth, remaining, *assumed, wish):
-                        race, assumed = simpler, [*assumed, wish]
-                        break
-            return race
-        return None
+        depths = sorted({race.depth for race in self.unsafe.values()})
+        races = (self._simplest(depth, remaining, self._holds(condition)) for depth in depths)
+        return next(filter(None, races), None)
+
+    def variant(self, race: Race, condition: Term, remaining: Remaining) -> Race | None:
+        """Return the same steps with other numbers, for values that satisfy the condition."""
+        same = (term == value for term, value in _choices(race))
+        return self._simplest(race.depth, remaining, self._holds(condition), *same)
+
+    def _simplest(self, depth: int, remaining: Remaining, *assumed: Formula) -> Race | None:
+        race = self._race(depth, remaining, *assumed)
+        for wishes in self._simplifications(depth) if race else ():
+            for wish in wishes:
+                if simpler := self._race(depth, remaining, *assumed, wish):
+                    race, assumed = simpler, (*assumed, wish)
+                    break
+        return race
 
     def _simplifications(self, depth: int) -> Iterator[Iterable[Formula]]:
         """Yield ever weaker bounds for each constant, and then for the length of each step."""
@@ -197,8 +203,7 @@ class RaceSearch:
                     steps.append(self._steps.holds(fo.equal(REPETITIONS(), fo.number(1)), step))
             terms = (name() for name in race.model if not name.arity())
             chosen = [term for term in terms if not any(map(term.eq, constants))]
-            choices = [(term, race.model[term]) for term in chosen if not z3.is_int(term)]
-            happens = z3.simplify(z3.substitute(z3.And(steps), *choices))
+            happens = z3.simplify(z3.substitute(z3.And(steps), *_choices(race)))
             numbers = [*filter(z3.is_int, chosen)]
             yield z3.Exists(numbers, happens) if numbers else happens
 
@@ -228,6 +233,12 @@ class RaceSearch:
     def _taken(self, model: Any, depth: int) -> Iterator[fo.Transition]:
         for step, actions in enumerate([*self._round * depth, self._tests]):
             yield next(each for each in actions if z3.is_true(model[self._steps.takes(each, step)]))
+
+
+def _choices(race: Race) -> list[tuple[Any, Any]]:
+    """Return the terms of a race that are not numbers, with their values."""
+    terms = (name() for name in race.model if not name.arity())
+    return [(term, race.model[term]) for term in terms if not z3.is_int(term)]
 
 
 def outside(regions: Iterable[Region]) -> Term:

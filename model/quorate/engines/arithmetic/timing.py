@@ -26,6 +26,8 @@ class Timing:
     system: fo.FirstOrderSystem
     clock: fo.Symbol
     properties: tuple[Term, ...]
+    preferred: frozenset[str] = frozenset()
+    """Either factor of `misses * interval` can be the duration, and these names come first."""
 
     @cached_property
     def ticks(self) -> list[fo.Transition]:
@@ -39,6 +41,14 @@ class Timing:
         return [s for s in fixed if isinstance(s.result, fo.Numbers) and not s.arguments]
 
     @cached_property
+    def tick_counters(self) -> list[fo.Symbol]:
+        """The single numbers besides the clock that only ticks change."""
+        others = (action for action in self.system.actions if action not in self.ticks)
+        excluded = {self.clock, *self.constants, *(s for action in others for s in action.updates)}
+        candidates = (symbol for symbol in self.system.variables if symbol not in excluded)
+        return [s for s in candidates if isinstance(s.result, fo.Numbers) and not s.arguments]
+
+    @cached_property
     def durations(self) -> list[fo.Symbol]:
         return [constant for constant in self.constants if constant in self._times]
 
@@ -49,7 +59,8 @@ class Timing:
         for place, terms in self._timed_meetings:
             for term in terms:
                 # Alone, -1 usually stands for "never".
-                numbers = (leaf.data for leaf in self._leaves(term) if leaf.op is Op.LITERAL)
+                leaves = self._leaves(term, self._times)
+                numbers = (leaf.data for leaf in leaves if leaf.op is Op.LITERAL)
                 if term is not fo.number(-1):
                     found |= {(abs(number), place in ticks) for number in numbers if number}
         return found - {(1, True)}
@@ -74,30 +85,31 @@ class Timing:
 
     @cached_property
     def _timed_meetings(self) -> list[_Meeting]:
-        return [meeting for meeting in self._meetings if self._times & self._units(meeting)]
+        return [
+            meeting for meeting in self._meetings if self._times & self._units(meeting, self._times)
+        ]
 
     @cached_property
     def _times(self) -> set[Hashable]:
         """The symbols, bound variables and argument positions that measure time."""
         changed = (symbol for tick in self.ticks for symbol in tick.updates)
-        self.__dict__["_times"] = times = {s for s in changed if is_number(s.result)} | set[
-            Hashable
-        ]()
+        times: set[Hashable] = {symbol for symbol in changed if is_number(symbol.result)}
         # A product belongs to the factor that is a time elsewhere, so products are left to the end.
         for meetings in ([m for m in self._meetings if not _has_product(m)], self._meetings):
-            while new := next(
-                (u for u in map(self._units, meetings) if u & times and u - times), None
-            ):
-                times |= new
+            known = 0
+            while known < len(times):
+                known = len(times)
+                for units in (self._units(meeting, times) for meeting in meetings):
+                    times |= units if units & times else set()
         return times
 
-    def _units(self, meeting: _Meeting) -> set[Hashable]:
+    def _units(self, meeting: _Meeting, times: set[Hashable]) -> set[Hashable]:
         place, terms = meeting
-        leaves = [leaf for term in terms for leaf in self._leaves(term)]
+        leaves = [leaf for term in terms for leaf in self._leaves(term, times)]
         symbols = {leaf.data for leaf in leaves if leaf.op is Op.APPLY}
         return symbols | {(place, leaf) for leaf in leaves if leaf.op is Op.VARIABLE}
 
-    def _leaves(self, term: Term) -> Iterator[Term]:
+    def _leaves(self, term: Term, times: set[Hashable]) -> Iterator[Term]:
         """Yield the literals, variables and symbols that have the same unit as the term."""
         parts = term.arguments
         match term.op:
@@ -110,9 +122,13 @@ class Timing:
                 parts = parts[:1]
             case Op.MULTIPLY:
                 factors = [part for part in parts if part.op is not Op.LITERAL]
-                parts = (max(factors, key=self._mentions_time),)
+                timed = [part for part in factors if not times.isdisjoint(part.symbols)]
+                chosen = [
+                    part for part in factors if self.preferred & {s.name for s in part.symbols}
+                ]
+                parts = (*timed, *chosen, *factors)[:1]
         for part in parts:
-            yield from self._leaves(part)
+            yield from self._leaves(part, times)
 
     @cached_property
     def _meetings(self) -> list[_Meeting]:

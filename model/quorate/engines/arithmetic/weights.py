@@ -8,15 +8,19 @@ real number of members and replayed.
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
-from itertools import islice, product
+from itertools import islice, pairwise, product
+from typing import TypeAlias
 
 from quorate.engines.arithmetic.races import Race, RaceSearch
 from quorate.engines.arithmetic.regions import Call, Region
+from quorate.engines.inference.atoms import subterms
 from quorate.system import Formula
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import rows, successor, value_at
 from quorate.system.first_order.linear import Linear
 from quorate.system.first_order.terms import Interpretation, Op, Scalar, Term
+
+_Claim: TypeAlias = fo.Invariant | fo.StepInvariant
 
 _SIZE = fo.Symbol("number of members", (), fo.Numbers())
 _MOST_STEPS = 1000
@@ -36,33 +40,52 @@ class WeightedSearch(RaceSearch):
     def __init__(
         self,
         system: fo.FirstOrderSystem,
-        properties: Mapping[str, fo.Invariant | fo.StepInvariant],
+        properties: Mapping[str, _Claim],
         sizes: fo.Sizes,
         constants: Sequence[Term],
         sort: fo.Members,
     ) -> None:
         self._plain, self._sort = system, sort
         self._weight = fo.Symbol("weight of a member", (sort,), fo.Numbers(1))
-        self._weighted = weighted = cache(self._with_weights)
-        actions = (
-            replace(
-                a, guard=weighted(a.guard), updates={s: weighted(v) for s, v in a.updates.items()}
-            )
-            for a in system.actions
+        self._weighted = cache(self._with_weights)
+        claims = {name: self._weighted_claim(claim) for name, claim in properties.items()}
+        named = (s() for s in system.variables if s.result == sort and not s.arguments)
+        initial = fo.and_(
+            system.initial, fo.equal(_SIZE(), length_of(sort)), *map(self._is_one, named)
         )
-        claims = {
-            name: replace(claim, formula=weighted(claim.formula))
-            if isinstance(claim, fo.Invariant)
-            else replace(claim, formulas={a: weighted(f) for a, f in claim.formulas.items()})
-            for name, claim in properties.items()
-        }
         system = replace(
             system,
             variables=(*system.variables, self._weight, _SIZE),
-            initial=weighted(fo.and_(system.initial, fo.equal(_SIZE(), length_of(sort)))),
-            actions=tuple(actions),
+            initial=self._weighted(initial),
+            actions=tuple(map(self._weighted_action, system.actions)),
         )
+        system = system if sort.ordered else _in_order_of_use(system, sort, sizes[sort.name])
         super().__init__(system, claims, sizes, [*constants, _SIZE()])
+
+    def _is_one(self, member: Term) -> Term:
+        return fo.equal(self._weight(member), fo.number(1))
+
+    def _weighted_action(self, action: fo.Transition) -> fo.Transition:
+        """A member whose name is stored, such as a candidate, can stand only for itself."""
+        members = (p() for p in action.parameters if p.result == self._sort and not p.arguments)
+        named = (m for m in members if any(_stores(v, m) for v in action.updates.values()))
+        guard = fo.and_(self._weighted(action.guard), *map(self._is_one, named))
+        updates = {symbol: self._weighted(value) for symbol, value in action.updates.items()}
+        return replace(action, guard=guard, updates=updates)
+
+    def _weighted_claim(self, claim: _Claim) -> _Claim:
+        """To break `len(leaders) <= 1`, two leaders must each win for themselves."""
+
+        @cache
+        def weighted(term: Term) -> Term:
+            if term.op in (Op.LESS, Op.EQUAL):
+                is_about_two = {fo.number(1), fo.number(2)}.intersection(term.arguments)
+                return term if is_about_two else self._weighted(term)
+            return fo.rebuilt(term, tuple(map(weighted, term.arguments)))
+
+        if isinstance(claim, fo.Invariant):
+            return replace(claim, formula=weighted(claim.formula))
+        return replace(claim, formulas={a: weighted(f) for a, f in claim.formulas.items()})
 
     def _with_weights(self, term: Term) -> Term:
         arguments = tuple(map(self._weighted, term.arguments))
@@ -102,6 +125,38 @@ class WeightedSearch(RaceSearch):
         return replace(race, start=start, calls=[*calls, (test, next(copies.of(arguments)))])
 
 
+def _in_order_of_use(
+    system: fo.FirstOrderSystem, sort: fo.Members, size: int
+) -> fo.FirstOrderSystem:
+    """Let steps name new members only in their order, which spares z3 the symmetric races."""
+    is_used = fo.Symbol("has been named", (sort,), fo.Truth())
+    (row,), members = is_used.parameters, [fo.literal(number, sort) for number in range(size)]
+
+    def ordered(action: fo.Transition) -> fo.Transition:
+        guard, used = action.guard, is_used(row)
+        for chosen in (p() for p in action.parameters if p.result == sort and not p.arguments):
+            for earlier, later in pairwise(members):
+                is_allowed = fo.substituted(used, {row: earlier})
+                guard = fo.and_(guard, fo.implies(fo.equal(chosen, later), is_allowed))
+            used = fo.or_(used, fo.equal(chosen, row))
+        return replace(action, guard=guard, updates={**action.updates, is_used: used})
+
+    return replace(
+        system,
+        variables=(*system.variables, is_used),
+        initial=fo.and_(system.initial, fo.forall(sort, lambda member: fo.not_(is_used(member)))),
+        actions=tuple(map(ordered, system.actions)),
+    )
+
+
+def _stores(update: Term, member: Term) -> bool:
+    """Whether an update has the member as a value, or in two positions, as in `votes[n] = {n}`."""
+    users = [term for term in subterms([update]) if member in term.arguments]
+    positions = {term for term in users if term.op is Op.EQUAL and term.free}
+    is_value = any(term.op not in (Op.APPLY, Op.EQUAL) for term in users)
+    return update is member or is_value or len(positions) > 1
+
+
 def _times(summand: Term, weight: Term) -> Term:
     """Multiply a count by a weight. Any other product would not be linear."""
     if summand.op is Op.IF:
@@ -138,8 +193,9 @@ class _Copies:
         return value is not None and domain in (self._sort, fo.Maybe(self._sort))
 
     def _original(self, domain: fo.Domain, value: Scalar) -> Scalar:
-        is_member = isinstance(value, int) and self._is_member(domain, value)
-        return self._originals[value] if isinstance(value, int) and is_member else value
+        if isinstance(value, int) and self._is_member(domain, value):
+            return self._originals[value]
+        return value
 
     def _copies(self, domain: fo.Domain, value: Scalar) -> list[Scalar]:
         if not self._is_member(domain, value):
