@@ -2,7 +2,9 @@
 
 import dataclasses
 import enum
+import keyword
 import re
+import unicodedata
 from collections import OrderedDict, deque
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -58,11 +60,25 @@ def _keys(value: dict[Any, Any]) -> list[Any]:
     return [*value] if isinstance(value, OrderedDict) else ordered(value)
 
 
+def spelling(label: Any) -> str:
+    """Return a label as Python, such as `Site.boston` or `Site['New York']`."""
+    if not isinstance(label, enum.Enum):
+        return repr(label)
+    name, owner = label.name, type(label)
+    # Python rewrites some identifiers, such as `__x` in a class, and those with a micro sign.
+    is_plain = name not in owner.__members__ or (
+        name.isidentifier()
+        and not (keyword.iskeyword(name) or name.startswith("__"))
+        and unicodedata.is_normalized("NFKC", name)
+    )
+    return f"{owner.__name__}.{name}" if is_plain else f"{owner.__name__}[{name!r}]"
+
+
 def shown(value: Any) -> str:
     """Formats the value as in Python, showing members by their names."""
     match value:
         case enum.Enum():
-            return f"{type(value).__name__}.{value.name}"
+            return spelling(value)
         case set() | frozenset():
             return f"{{{', '.join(map(shown, ordered(value)))}}}"
         case dict():

@@ -13,7 +13,7 @@ from typing import Any, TypeAlias
 from quorate.errors import Place
 from quorate.spec.instance import SpecInstance
 from quorate.spec.reading import is_built_in
-from quorate.system.first_order.terms import Domain
+from quorate.system.first_order.terms import Domain, Scalar
 
 MOST_TABLES = 16
 MOST_VARIANTS = 4
@@ -30,7 +30,7 @@ class CompiledMethod:
     requirements: tuple[tuple[Place, str], ...]
     names_members: bool
     partial: frozenset[str]
-    spelt: frozenset[Domain]
+    spelt: Mapping[tuple[Domain, Scalar], str]
 
 
 MethodTable: TypeAlias = defaultdict[Hashable, deque[CompiledMethod]]

@@ -52,6 +52,7 @@ from quorate.spec.types import (
     Type,
     UnionType,
 )
+from quorate.spec.values import spelling
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import SparseTable, is_listed, value_at
 from quorate.system.first_order.terms import FALSE, TRUE, Scalar, Symbol, Term, and_, if_, not_, or_
@@ -539,9 +540,7 @@ def layout_of(type_: Type, at: Position, is_total: IsTotal) -> Layout:
         kind, domain = found
         is_wrapped = bool(at.conditions) and isinstance(domain, fo.Members)
         result = fo.Maybe(domain) if is_wrapped and isinstance(domain, fo.Members) else domain
-        absent = values.spelling(
-            _decoded(fo.default(result).data, kind, {}) if at.conditions else 0
-        )
+        absent = spelling(_decoded(fo.default(result).data, kind, {}) if at.conditions else 0)
         text = at.reading(at.text, absent.replace("{", "{{").replace("}", "}}"))
         return ScalarLayout(at.symbol(at.name, result), kind, text, is_wrapped)
     first, *others = alternatives(type_)

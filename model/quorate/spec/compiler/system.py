@@ -36,6 +36,7 @@ from quorate.spec.network import channels_are_in_use, is_ordered
 from quorate.spec.processes import LOCALS, PC
 from quorate.spec.reading import required_in
 from quorate.spec.types import EnumType, RecordType, SortType, TupleType, Type
+from quorate.spec.values import spelling
 from quorate.system.actions import ActionKind
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import (
@@ -228,7 +229,7 @@ class CompiledSpec:
     def spell(self, value: Scalar, domain: Domain) -> str:
         """A literal as Python."""
         inner = domain.inner if isinstance(domain, fo.Maybe) else domain
-        return str(value) if value is not None and inner in self._compiler.spelt else repr(value)
+        return self._compiler.spelt.get((inner, value), repr(value))
 
     def compile_lemma(self, source: str) -> Invariant:
         """The text of one method, with the names of the spec's module."""
@@ -320,8 +321,8 @@ class Compiler:
         self.partial: set[str] = set()
         self.unrolled: set[ast.For] = set()
         self.choosing: set[str] = set()
-        self.spelt: set[Domain] = set()
-        """The labels whose names are Python already."""
+        self.spelt: dict[tuple[Domain, Scalar], str] = {}
+        """The Python for each label, unless its type has only strings."""
         self.constants = Constants(instance, strings, is_extended=self.is_extended)
         self.starts: dict[str, Value] = {}
         self.roots: dict[str, Root] = {}
@@ -439,8 +440,8 @@ class Compiler:
                 self.constants.check_record(part.record)
             for option in type_rules.alternatives(part):
                 if isinstance(option, EnumType) and any(type(v) is not str for v in option.values):
-                    self.spelt.add(values.domain_of(option))
-                    for label in option.values:
+                    for literal, label in values.labelled(option):
+                        self.spelt[literal.domain, literal.data] = spelling(label)
                         self.constants.lift(label)
         return type_
 
@@ -562,7 +563,7 @@ class Compiler:
                 tuple(self._required),
                 self.constants.names_members,
                 frozenset(self.partial),
-                frozenset(self.spelt),
+                dict(self.spelt),
             )
         )
         return result

@@ -111,7 +111,7 @@ def check_type(type_: Type) -> None:
         for labels in (o.values for o in alternatives(part) if isinstance(o, EnumType)):
             if len(set(labels)) < len(labels):
                 raise Refusal("two values of this type are equal, as True and 1 are; use enum.Enum")
-            if len(set(map(values.spelling, labels))) < len(labels):
+            if len(set(map(values.label_name, labels))) < len(labels):
                 raise Refusal("two enums in this type have the same name; rename one")
 
 

@@ -23,6 +23,7 @@ from quorate.spec.compiler.logic import Variables
 from quorate.spec.compiler.source import NotCompiled
 from quorate.spec.language import OrderedSort
 from quorate.spec.types import BoolType, EnumType, IntType, SortType, is_changeable
+from quorate.spec.values import spelling
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Domain, Op, Term, and_, if_, not_, or_
 
@@ -270,7 +271,8 @@ def plain(value: Any) -> Value:
     return NONE if value is None else Known(value)
 
 
-def spelling(label: Any) -> str:
+def label_name(label: Any) -> str:
+    """The name of a label in the formulas. Certificates store it, and it need not be Python."""
     return f"{type(label).__name__}.{label.name}" if isinstance(label, enum.Enum) else repr(label)
 
 
@@ -284,7 +286,7 @@ def domain_of(kind: Kind) -> fo.Truth | fo.Labels | fo.Members | fo.Numbers:
             return fo.Members(sort.__name__, issubclass(sort, OrderedSort))
         case EnumType(labels):
             all_text = all(type(label) is str for label in labels)
-            return fo.Labels(labels if all_text else tuple(map(spelling, labels)))
+            return fo.Labels(labels if all_text else tuple(map(label_name, labels)))
 
 
 def labelled(kind: EnumType) -> Iterator[tuple[Term, Any]]:

@@ -12,6 +12,7 @@ from typing import Any
 from quorate.spec.language import Sort
 from quorate.spec.slips.inference import UNKNOWN, Inference, Known, class_of, item_of, options
 from quorate.spec.types import EnumType, NoneType, TupleType, Type, is_text, parts
+from quorate.spec.values import spelling
 
 _KINDS: dict[Any, str] = {
     str: "a string",
@@ -129,9 +130,7 @@ class Comparisons:
             is_typo = text not in self._labels and any(_is_typo(text, v) for v in labels)
             if labels and (not is_open or (is_typo and text not in self._stored)):
                 if text in literals or is_typo:
-                    known = ", ".join(
-                        str(v) if isinstance(v, enum.Enum) else repr(v) for v in labels
-                    )
+                    known = ", ".join(map(spelling, labels))
                     yield f"{text!r} is not a value of this type; write one of {known}"
             elif text in literals and text not in self._stored:
                 for meant in (value for value in self._stored if _is_typo(text, value)):
