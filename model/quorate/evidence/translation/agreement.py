@@ -34,7 +34,7 @@ from quorate.spec.compiler.system import FAILED, RAISES
 from quorate.spec.instance import Method, SpecInstance, place_of_member
 from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
 from quorate.spec.language import Role
-from quorate.spec.sampling import count
+from quorate.spec.sampling import MOST_LISTED, count
 from quorate.spec.values import call, changes, shown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import SparseTable, evaluate
@@ -308,7 +308,8 @@ class Agreement:
         """Return the arguments that decide a property, and its result, which is None if a sample
         of the arguments does not decide it."""
         python, decisive = self.python, method.role is Role.SOMETIMES
-        is_complete = count(dict(method.parameters).values(), python.members) <= _MOST_CALLS
+        most_calls = MOST_LISTED if self._is_patient else _MOST_CALLS
+        is_complete = count(dict(method.parameters).values(), python.members) <= most_calls
         sampled = (python.arguments(method, states[0], {}) for _ in range(_MOST_CALLS // 2))
         for arguments in Interpreter.choices(python, method) if is_complete else sampled:
             result = self._result(method, arguments, *states)

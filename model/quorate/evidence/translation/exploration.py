@@ -4,11 +4,12 @@ The choices are seeded, and the work is counted in terms and calls instead of se
 result does not depend on the machine.
 """
 
+import dis
 import gc
 import io
 import logging
 import math
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stderr, redirect_stdout, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -19,16 +20,18 @@ from typing import Any
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.translation.agreement import Agreement, Translation, place_in
 from quorate.evidence.translation.backends import check_backend
+from quorate.evidence.translation.boundaries import Outcome, boundaries, is_majority
 from quorate.evidence.translation.expectations import SOLVER_WORK, TooMuchWork
-from quorate.evidence.translation.samples import EndlessCall, Samples
-from quorate.evidence.translation.solutions import encodes_values, numbers_in, solutions
-from quorate.spec.compiler import logic
+from quorate.evidence.translation.samples import EndlessCall, Samples, locals_of
+from quorate.evidence.translation.solutions import encodes_values, numbers_in, read_by, solutions
+from quorate.spec.compiler import Reachable, Response, logic
 from quorate.spec.compiler.execution import Paths
 from quorate.spec.compiler.layout import Layout
 from quorate.spec.instance import Method
 from quorate.spec.interpreter import SpecError, SpecState
 from quorate.spec.language import Role
 from quorate.spec.order.watching import separate_doubts
+from quorate.spec.reading import codes_of, functions_of
 from quorate.spec.types import within
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
@@ -42,7 +45,12 @@ _WORK, _WORK_PER_METHOD = 12_000, 1000
 """The work that the walks at all sizes share. The paths that they miss get twice as much."""
 _PER_METHOD, _PER_PATH = 8, 3
 """How many samples should run to the end of each method, and how many should take each path."""
+_MOST_BOUNDARIES, _VARIANT_WORK = 100, 6000
+"""A limit on the boundaries of one method, and the work for more samples near them."""
 _LONG_WALK = 200
+_FACTORS = (1, 2, 10, 1000)
+_EXPLOSIVE = {"**", "**=", "<<", "<<=", "pow", "range"}
+"""With a huge int, these can fill the memory in one operation, which cannot be interrupted."""
 _NO_INIT = Method("initial state", Role.INIT, None, (), lambda _: None)
 _ABANDONED = (TooMuchWork, EndlessCall, SpecError, RecursionError)
 """These end one sample. The `SpecError` comes from a constructor that rejects random values."""
@@ -84,7 +92,7 @@ _Sample = Mapping[str, Any]
 """A state, together with arguments under the names "method.parameter"."""
 
 
-@dataclass
+@dataclass(eq=False)
 class _Goal:
     """A way through a method, and the samples that have taken it.
 
@@ -120,6 +128,8 @@ class _Exploration:
         goals = [goal for own in self._goals.values() for goal in own]
         missed = [goal for goal in goals if goal.is_required and not self._insist_on(goal)]
         self._wander([goal for goal in goals if goal.is_required and not goal.witnesses])
+        for goal in (goal for goal in missed if not goal.witnesses):
+            self._try_multiples(goal)
         most_work = self._work() + 2 * work
         for goal in self._random.sample(goals, len(goals)):
             self._cover(goal, self._work() + work if goal.is_required else most_work)
@@ -129,6 +139,10 @@ class _Exploration:
         self._on_work()
         for goal in (goal for goal in missed if not goal.witnesses):
             raise NotCompared(goal.method.name, place_in(self._spec.instance, goal.method.name))
+        for method in (self._init, *self._methods):
+            with suppress(RecursionError):
+                self._try_boundaries(method)
+        self._on_work()
 
     def _work(self) -> int:
         return sum(at.work for at in self._agreements.values() if at)
@@ -145,6 +159,22 @@ class _Exploration:
         for formula in dict.fromkeys(fo.and_(*conditions) for conditions in ways):
             if formula not in (fo.FALSE, guard):
                 yield _Goal(method, logic.exists(fo.free_in_order(formula), formula), _PER_PATH)
+
+    def _outcomes(self, method: Method) -> Iterator[Outcome]:
+        if method is self._init:
+            yield Outcome(self._spec.init_guard[0], self._spec.init_results)
+        claims = self._spec.properties
+        for action in (own for own in self._spec.system.actions if own.name == method.name):
+            steps = (
+                c.formulas[action.name] for c in claims.values() if type(c) is fo.StepInvariant
+            )
+            yield Outcome(action.guard, [*action.updates.values(), *steps])
+        match claims.get(method.name):
+            # A mistranslated lemma is still proved before it is used.
+            case fo.Invariant() | Reachable() as claim if method.role is not Role.LEMMA:
+                yield Outcome(fo.TRUE, [claim.formula])
+            case Response() as claim:
+                yield Outcome(claim.admissible, [claim.trigger, claim.goal])
 
     def _layouts(self, method: Method) -> Mapping[str, Layout]:
         """Return the layouts that the goals of a method read, by their names in a sample."""
@@ -165,6 +195,13 @@ class _Exploration:
         return sorted(number for number in numbers if 3 < abs(number) <= largest)
 
     @cached_property
+    def _largest_safe(self) -> float:
+        """The largest int that the code which a slice has left out can be given."""
+        codes = (code for own in functions_of(self._spec.instance.spec) for code in codes_of(own))
+        words = {op.argrepr.rpartition(" ")[2] for c in codes for op in dis.get_instructions(c)}
+        return math.inf if words.isdisjoint(_EXPLOSIVE) else 100 * _LARGEST_NUMBER
+
+    @cached_property
     def _kept_sizes(self) -> fo.Sizes:
         """A large size is slow, and the formulas depend on it only if they name members."""
         fixed = self._translation.fixed.items()
@@ -183,12 +220,12 @@ class _Exploration:
             yield self._uniform(size) if size <= 4 else {**self._uniform(2), sort.__name__: size}
         yield {**self._uniform(2), **self._translation.fixed}
 
-    def _sizes_for(self, goal: _Goal) -> Iterator[fo.Sizes]:
-        """Yield the sizes that a goal may need because it counts members."""
-        counted = {n + extra for n in numbers_in(goal.formula) for extra in (0, 1)}
+    def _sizes_for(self, *formulas: fo.Term) -> Iterator[fo.Sizes]:
+        """Yield the sizes that formulas may need because they count members."""
+        counted = {n + extra for n in numbers_in(*formulas) for extra in (0, 1)}
         for size in sorted(n for n in counted if 3 < n <= _LARGEST_SIZE):
             for sort in self._spec.system.sorts:
-                if sort.name not in self._kept_sizes and _counts(goal.formula, sort):
+                if sort.name not in self._kept_sizes and any(_counts(f, sort) for f in formulas):
                     yield {**self._uniform(2), sort.name: size}
 
     def _at(self, sizes: fo.Sizes) -> Agreement | None:
@@ -251,6 +288,26 @@ class _Exploration:
                 state = random.choice(self._try(at, action, state) or [state])
                 self._try(at, random.choice(wanted).method, state)
 
+    def _try_multiples(self, goal: _Goal) -> None:
+        """Try multiples of the spec's numbers, for an omitted guard such as `age > ttl * 1.1`."""
+        if (usual := self._at(self._uniform(3))) is None:
+            return
+        named = {n for n in self._spec.instance.named_values if type(n) in (int, float)}
+        factors = {*_FACTORS, *(n for n in named if type(n) is float)}
+        products = (n * factor for n in named for factor in factors)
+        numbers = sorted({round(n) for n in products if 3 < abs(n) < self._largest_safe})
+        at = Agreement(self._translation, replace(usual.python, numbers=numbers, may_loop=True))
+        with suppress(UntranslatableError, *_ABANDONED):
+            # z3 satisfies the compiled part of the guard, which chance may not.
+            solved = solutions(at.python, goal.formula, self._layouts(goal.method), insists=True)
+            for values in islice(cycle([{}, *islice(solved, 1)]), 10 * _LONG_WALK):
+                if goal.witnesses:
+                    return
+                self._on_work()
+                with suppress(*_ABANDONED):
+                    sample = {**at.python.any_state(), **values}
+                    self._try(at, goal.method, at.python.arbitrary(sample, 0))
+
     def _first_state(self, at: Agreement) -> SpecState:
         starts = (start for _ in range(5) for start in self._try(at, self._init, {}))
         return next(starts, None) or at.python.any_state()
@@ -284,7 +341,7 @@ class _Exploration:
     def _cover(self, goal: _Goal, most_work: int) -> None:
         """Find a first sample for a goal, and then more by changing parts of that sample."""
         if not (goal.witnesses or goal.is_required) and self._work() < most_work:
-            for sizes in (self._uniform(3), *islice(self._sizes_for(goal), 2)):
+            for sizes in (self._uniform(3), *islice(self._sizes_for(goal.formula), 2)):
                 if self._solve(goal, sizes):
                     break
         for _ in range(3 * goal.wanted):
@@ -300,6 +357,66 @@ class _Exploration:
                 share = self._random.choice((0, 0.3, 0.6))
                 self._try(at, goal.method, at.python.arbitrary(kept, share))
 
+    # Boundaries
+
+    def _try_boundaries(self, method: Method) -> None:
+        """Compare a state on each side of each comparison, in which that comparison decides."""
+        translation, instance = self._translation, self._spec.instance
+        is_exact = method.name in translation.enabled
+        tried = _tried(instance.spec, repr(instance.constants), method.name, is_exact)
+        pairs = (pair for outcome in self._outcomes(method) for pair in boundaries(outcome))
+        found = {_Goal(method, formula, 1): own for own, formula in islice(pairs, _MOST_BOUNDARIES)}
+        earlier = [sample for goal in self._goals[method.name] for sample in goal.witnesses]
+        for sizes in self._sizes_around([*found.values()]):
+            goals = [g for g in found if tried.isdisjoint([g.formula, (g.formula, str(sizes))])]
+            self._goals[method.name] = goals
+            # An earlier sample of a property may have been compared for only some arguments.
+            for at, sample in earlier if method in instance.actions else ():
+                if at.python.sizes == sizes:
+                    self._note(at, method, sample, has_ended=True)
+            # If z3 gives up on the comparisons within quantifiers, the others are still tried.
+            self._solve_each([goal for goal in goals if not found[goal].free], sizes)
+            self._solve_each([goal for goal in goals if found[goal].free], sizes)
+            tried |= {(goal.formula, str(sizes)) for goal in goals if not goal.witnesses}
+
+        reached = [goal for goal in found if goal.witnesses]
+        doubtful = [g for g in reached if is_majority(found[g]) or not translation.is_whole]
+        most_work = self._work() + _VARIANT_WORK
+        for turn, goal in enumerate(islice(cycle(doubtful), _LONG_WALK)):
+            if turn >= len(doubtful) and self._work() > most_work:
+                break
+            self._vary(goal)
+        if 1 not in self._uniform(3).values():  # A lone member is a majority with most weights.
+            tried |= {goal.formula for goal in reached}
+
+    def _sizes_around(self, comparisons: Sequence[fo.Term]) -> Iterator[fo.Sizes]:
+        """Yield the sizes for the boundaries. A tie needs an even number of members."""
+        yield self._uniform(3)
+        sorts = self._spec.system.sorts
+        if counts := [own for own in comparisons if any(_counts(own, sort) for sort in sorts)]:
+            yield from (self._uniform(4), *islice(self._sizes_for(*counts), 4))
+
+    def _solve_each(self, goals: Sequence[_Goal], sizes: fo.Sizes) -> None:
+        """Ask for any of the goals that are left, so that one answer ends all impossible ones."""
+        while goals := [goal for goal in goals if not goal.witnesses]:
+            either = replace(goals[0], formula=fo.or_(*(goal.formula for goal in goals)))
+            if not self._solve(either, sizes, parts=goals):
+                return
+
+    def _vary(self, goal: _Goal) -> None:
+        """Stay near a boundary, and change what Python may read although the formula does not.
+
+        If the weights of a majority were lost, only other weights or other voters can show it.
+        """
+        self._on_work()
+        at, sample = goal.witnesses[0]
+        read = [*read_by(goal.formula, self._layouts(goal.method))]
+        collections = [name for name in read if isinstance(sample[name], dict | set | frozenset)]
+        names = {*read} - {self._random.choice([*collections, ""])}
+        kept = {n: v for n, v in sample.items() if n in names or n in map(locals_of, names)}
+        with suppress(*_ABANDONED):
+            self._try(at, goal.method, {**at.python.any_state(), **kept})
+
     # Samples from z3
 
     def _insist_on(self, goal: _Goal) -> bool:
@@ -314,20 +431,23 @@ class _Exploration:
                 return True
             if isinstance(answer, Model) and self._solve(goal, answer.sizes):
                 return True
-        others = {str(sizes): sizes for sizes in (*self._sizes_for(goal), *self._sizes())}
+        others = {str(sizes): sizes for sizes in (*self._sizes_for(goal.formula), *self._sizes())}
         return any(self._solve(goal, sizes) for sizes in others.values())
 
-    def _solve(self, goal: _Goal, sizes: fo.Sizes) -> bool:
-        """Compare samples that z3 finds for a goal, and return whether any satisfied the goal."""
+    def _solve(self, goal: _Goal, sizes: fo.Sizes, parts: Sequence[_Goal] = ()) -> bool:
+        """Compare samples that z3 finds for a goal, until one satisfies it or one of its parts."""
         self._on_work()
         if (at := self._at(sizes)) is None:
             return False
         at.work += SOLVER_WORK
-        with suppress(UntranslatableError, *_ABANDONED), at.patient(goal.is_required):
+        with (
+            suppress(UntranslatableError, *_ABANDONED),
+            at.patient(goal.is_required or bool(parts)),
+        ):
             for values in self._candidates(at, goal):
                 self._on_work()
                 self._try(at, goal.method, {**at.python.any_state(), **values})
-                if goal.witnesses:
+                if any(own.witnesses for own in parts or [goal]):
                     return True
         return False
 
@@ -341,14 +461,23 @@ class _Exploration:
                 return
         for values in solutions(at.python, goal.formula, layouts, insists=goal.is_required):
             # Code that a slice has left out may compute 2 ** n, which cannot be interrupted.
-            if not (is_whole or goal.is_required) and _has_huge_int(values):
+            if not (is_whole or goal.is_required) and _largest_int(values) > self._largest_safe:
                 return
             # z3 does not know the guards that a slice has left out.
             yield from [values] * (3 if is_whole else 20)
 
 
-def _has_huge_int(values: _Sample) -> bool:
-    return any(type(part) is int and abs(part) > _LARGEST_NUMBER for part in within(values))
+@fo.memoized
+def _tried(*_method: object) -> set[Hashable]:
+    """Return the boundaries of a method that have been compared, and those not found at a size.
+
+    The systems for other sizes and for errors have the same formulas, and need not repeat the work.
+    """
+    return set()
+
+
+def _largest_int(values: _Sample) -> int:
+    return max((abs(part) for part in within(values) if type(part) is int), default=0)
 
 
 @fo.memoized

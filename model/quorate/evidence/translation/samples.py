@@ -134,7 +134,8 @@ class Samples(Sampler):
     @cached_property
     def _other_values(self) -> list[Any]:
         """Values for the types that are not compiled, near those that the spec names."""
-        floats = sorted({v for v in self.instance.named_values if type(v) in (int, float)})
+        named = (*self.instance.named_values, *self.numbers)
+        floats = sorted({value for value in named if type(value) in (int, float)})
         return [0.5, "", b"", *(n + offset for n in floats for offset in (-0.5, 0.0, 0.5))]
 
     def _is_small(self, type_: Type) -> bool:

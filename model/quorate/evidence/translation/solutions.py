@@ -10,6 +10,7 @@ from quorate.evidence.translation.expectations import (
     TooMuchWork,
     applications,
     is_in,
+    is_wide,
     values_in,
 )
 from quorate.evidence.translation.samples import Samples
@@ -29,7 +30,7 @@ def solutions(
     python: Samples, formula: fo.Term, layouts: Mapping[str, Layout], *, insists: bool
 ) -> Iterator[dict[str, Any]]:
     """Yield values of the layouts that a formula reads, beginning with small collections."""
-    layouts, encodes = _read_by(formula, layouts), encodes_values(formula, layouts)
+    layouts, encodes = read_by(formula, layouts), encodes_values(formula, layouts)
     symbols = [symbol for layout in layouts.values() for symbol in layout.symbols]
     for asked, window in _attempts(fo.and_(formula, encodes), insists=insists):
         model = python.solver.check([asked], math.inf, attempts=3 if insists else 1)
@@ -72,11 +73,11 @@ def numbers_in(*formulas: fo.Term) -> list[int]:
 
 def encodes_values(formula: fo.Term, layouts: Mapping[str, Layout]) -> fo.Term:
     """Return the condition that the formula's symbols encode Python values."""
-    read = _read_by(formula, layouts).values()
+    read = read_by(formula, layouts).values()
     return fo.and_(*(layout.is_canonical((), fo.TRUE) for layout in read))
 
 
-def _read_by(formula: fo.Term, layouts: Mapping[str, Layout]) -> Mapping[str, Layout]:
+def read_by(formula: fo.Term, layouts: Mapping[str, Layout]) -> Mapping[str, Layout]:
     return {n: own for n, own in layouts.items() if not formula.symbols.isdisjoint(own.symbols)}
 
 
@@ -86,6 +87,8 @@ def _rows(symbol: fo.Symbol, formula: fo.Term, model: Model, window: range | Non
         return []
     columns = [values_in(own, model.sizes, window or model.window) for own in symbol.arguments]
     rows = [*product(*columns)] if math.prod(map(len, columns)) <= _MOST_ROWS else []
+    if rows and not any(map(is_wide, symbol.arguments)):
+        return rows
     atoms = (atom for atom in applications(*skolemized([formula])) if atom.data == symbol)
     named = (tuple(map(model.value, atom.arguments)) for atom in atoms if not atom.free)
     rows += (row for row in named if all(map(is_in, row, symbol.arguments)))

@@ -175,6 +175,11 @@ class CompiledSpec:
         return self._compiler.init_guard
 
     @property
+    def init_results(self) -> Sequence[Term]:
+        """The initial value of each symbol, over the same inputs as the `init_guard`."""
+        return self._compiler.init_results
+
+    @property
     def layouts(self) -> Mapping[str, Layout]:
         """The layout of each attribute that has symbols."""
         return self._compiler.layouts
@@ -332,6 +337,7 @@ class Compiler:
         self.uncompiled: dict[str, NotCompiled] = {}
         self.paths: dict[str, Paths] = {}
         self.init_guard: tuple[Term, Mapping[str, Layout]] = TRUE, {}
+        self.init_results: list[Term] = []
         self._constant_keys: dict[str, Hashable] = {}
         """For each constant with a value, all that its symbolic value depends on."""
         self._constants_read: set[str] = set()
@@ -727,7 +733,7 @@ class Compiler:
         if full - total:
             self.requirements = requirements
             return self._initial(total | full)
-        self.init_guard = guard, inputs
+        self.init_guard, self.init_results = (guard, inputs), []
         copies, equations = _copies(inputs), []
         copies |= {_identity(pick): _identity(pick) for pick in execution.picks}
         renamed: dict[Symbol, Term] = {}
@@ -735,6 +741,7 @@ class Compiler:
             for symbol, term in part.write(
                 execution.store[self.roots[name]], TRUE, self.partial
             ).items():
+                self.init_results.append(term)
                 source = copies.get(term)
                 if source and source.data not in renamed and _is_like(source.data, symbol):
                     renamed[source.data] = _identity(symbol)
