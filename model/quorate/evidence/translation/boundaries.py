@@ -4,13 +4,17 @@ A mistranslated comparison shows only in such a state: its two sides are equal o
 other, and the rest of the method lets it decide the outcome.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
 from typing import NamedTuple
 
 from quorate.evidence.translation.solutions import numbers_in
 from quorate.spec.compiler import logic
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import Op, Term
+
+_MOST, _LARGEST_SIZE = 100, 40_000
+"""Limits on the number of boundaries in one method, and on the total size of their formulas."""
 
 
 class Outcome(NamedTuple):
@@ -38,6 +42,25 @@ def boundaries(outcome: Outcome) -> Iterator[tuple[Term, Term]]:
         for table in symbols if is_majority(comparison) else ():
             if (weighted := _weighted(comparison, table)) is not comparison:
                 yield comparison, _shows(outcome, comparison, weighted)
+
+
+def affordable(pairs: Iterable[tuple[Term, Term]]) -> Iterator[tuple[Term, Term]]:
+    """Yield the simplest of a method's boundaries, until their formulas are too large in all."""
+    size = 0
+    for comparison, formula in sorted(islice(pairs, _MOST), key=lambda pair: _size(pair[1])):
+        size += _size(formula)
+        if size <= _LARGEST_SIZE:
+            yield comparison, formula
+
+
+@fo.memoized
+def _size(formula: Term) -> int:
+    """Estimate the number of terms once the quantifiers are written out for four members."""
+    parts, seen = [formula], {formula}
+    for part in parts:
+        parts += {*part.arguments} - seen
+        seen.update(part.arguments)
+    return len(parts) << 2 * formula.height
 
 
 def _shows(outcome: Outcome, old: Term, new: Term) -> Term:

@@ -20,7 +20,7 @@ from typing import Any
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.translation.agreement import Agreement, Translation, place_in
 from quorate.evidence.translation.backends import check_backend
-from quorate.evidence.translation.boundaries import Outcome, boundaries, is_majority
+from quorate.evidence.translation.boundaries import Outcome, affordable, boundaries, is_majority
 from quorate.evidence.translation.expectations import SOLVER_WORK, TooMuchWork
 from quorate.evidence.translation.samples import EndlessCall, Samples, locals_of
 from quorate.evidence.translation.solutions import encodes_values, numbers_in, read_by, solutions
@@ -45,8 +45,8 @@ _WORK, _WORK_PER_METHOD = 12_000, 1000
 """The work that the walks at all sizes share. The paths that they miss get twice as much."""
 _PER_METHOD, _PER_PATH = 8, 3
 """How many samples should run to the end of each method, and how many should take each path."""
-_MOST_BOUNDARIES, _VARIANT_WORK = 100, 6000
-"""A limit on the boundaries of one method, and the work for more samples near them."""
+_VARIANT_WORK = 6000
+"""The work for more samples near the boundaries of one method."""
 _LONG_WALK = 200
 _FACTORS = (1, 2, 10, 1000)
 _EXPLOSIVE = {"**", "**=", "<<", "<<=", "pow", "range"}
@@ -365,7 +365,7 @@ class _Exploration:
         is_exact = method.name in translation.enabled
         tried = _tried(instance.spec, repr(instance.constants), method.name, is_exact)
         pairs = (pair for outcome in self._outcomes(method) for pair in boundaries(outcome))
-        found = {_Goal(method, formula, 1): own for own, formula in islice(pairs, _MOST_BOUNDARIES)}
+        found = {_Goal(method, formula, 1): own for own, formula in affordable(pairs)}
         earlier = [sample for goal in self._goals[method.name] for sample in goal.witnesses]
         for sizes in self._sizes_around([*found.values()]):
             goals = [g for g in found if tried.isdisjoint([g.formula, (g.formula, str(sizes))])]
