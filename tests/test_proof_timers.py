@@ -26,6 +26,7 @@ def derived(spec, *names):
     file = PROOFS / "timers" / f"{spec}.py"
     report = quorate.check(file, constants={"safe_only": False}, solve_for=names)
     condition = report.clusters[0].safe_if
+    assert not report.to_json()[0]["whole_ticks"]
     assert f"`{condition}`" in (PROOFS / "README.md").read_text(encoding="utf-8")
     return eval(f"lambda {', '.join(names)}: {condition}")
 

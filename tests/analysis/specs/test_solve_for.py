@@ -79,7 +79,10 @@ FIRST, *OTHERS = itertools.product(RUNS, EXPIRED)
 @pytest.mark.slow
 @pytest.mark.parametrize(("runs", "expired"), [FIRST, *more(OTHERS)])
 def test_the_condition_agrees_with_running_the_clock(lease, runs, expired):
-    code, condition = solve(lease(runs, expired))
+    # Without a declared clock, the condition is the exact one for whole ticks.
+    path = lease(runs, expired)
+    path.write_text(path.read_text().replace("q.Clock", "int"))
+    code, condition = solve(path)
     assert code == 0
 
     depends_on_parity = "2 *" in runs and "// 2" in expired
@@ -162,14 +165,16 @@ def test_a_condition_that_stops_the_protocol_is_unknown(lease):
 @pytest.mark.slow
 def test_a_wrong_condition_from_the_search_is_not_reported(lease, monkeypatch):
     monkeypatch.setattr(solving, "condition_text", lambda *_: "hold <= ttl")
-    monkeypatch.setattr(solving._Solver, "_has_lemmas", lambda *_: True)
+    monkeypatch.setattr(solving.Solver, "_has_lemmas", lambda *_: True)
     assert solve(lease()) == (3, None)
 
 
 @pytest.mark.slow
 def test_a_condition_that_rests_on_a_constraint_is_unknown(lease):
     constraint = "@q.constraint\ndef early(self): return self.now <= 5"
-    assert "beyond the constraint" in why_unknown(lease(runs="True", members=constraint), seconds=3)
+    assert "remove the constraint early" in why_unknown(
+        lease(runs="True", members=constraint), seconds=3
+    )
 
 
 @pytest.mark.slow
@@ -310,7 +315,7 @@ class Election(q.Spec):
 """
 BENCHMARKS = [
     ("flexible_quorums.py", "r,w", "r + w > len(Standby)"),
-    ("drift_lease.py", "ttl,hold", "10 * hold <= 9 * ttl + 9"),
+    ("drift_lease.py", "ttl,hold", "10 * hold <= 9 * ttl"),
 ]
 
 

@@ -5,7 +5,7 @@ import z3
 
 import quorate as q
 from quorate.checker.claim_files import load_specs
-from quorate.checker.specs import long_waits, solving
+from quorate.checker.specs import bounds, conditions, long_waits, solving
 from quorate.checker.specs.files import Settings
 from quorate.spec.free_constants import FreeConstants
 from tests.sweeping import more
@@ -133,7 +133,9 @@ def test_no_values_are_safe_whichever_races_z3_finds(lease, monkeypatch):
     try:
         for seed in range(20):
             z3.set_param("smt.random_seed", seed)
-            settings = solving.solved(spec, Settings(), free, ["one_holder"], seconds=60)
+            settings = conditions.Problem(
+                spec, Settings(), free, ["one_holder"], free.names
+            ).solved(60)
             assert settings.free.never_safe, seed
     finally:
         z3.set_param("smt.random_seed", 0)
@@ -142,8 +144,11 @@ def test_no_values_are_safe_whichever_races_z3_finds(lease, monkeypatch):
 def test_a_complete_search_with_example_values_is_no_proof(lease, monkeypatch):
     """The clock stops, so the search ends. The first values are safe, and larger ones are not."""
     monkeypatch.setattr(solving, "condition_text", lambda *_: "ttl == 2")
-    monkeypatch.setattr(solving._Solver, "_has_lemmas", lambda *_: True)
-    monkeypatch.setattr(solving._Solver, "_example", lambda *_: (("ttl", 2), ("hold", 1)))
+    monkeypatch.setattr(solving.Solver, "_has_lemmas", lambda *_: True)
+    for module in (bounds, conditions):
+        monkeypatch.setattr(module, "clock_end", lambda _: None)
+    monkeypatch.setattr(conditions, "timing_of", lambda _: None)
+    monkeypatch.setattr(solving.Solver, "_example", lambda *_: (("ttl", 2), ("hold", 1)))
     path = lease("set", "self.now += 1", "q.require(self.now < 4); self.now += 1")
     report = q.check(
         path,

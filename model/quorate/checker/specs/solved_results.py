@@ -27,7 +27,7 @@ def without_bad_conditions(results: Sequence[Result]) -> Sequence[Result]:
         return results
     candidate = f"the condition {free.condition or free.expression}"
     proofs = [r.answer for r in results if r.is_promised and isinstance(r.answer, ProofFound)]
-    if free.doubt:
+    if free.doubt and not free.stopped:
         reason = free.doubt
     elif any(r.as_expected is False and not r.claim.is_sometimes for r in results):
         best = f", and the best candidate, {free.condition}, is too weak" if free.condition else ""

@@ -168,7 +168,7 @@ class Solver:
         free = self._explained(regions, countdown(seconds / 8))
         free = replace(free, minimums=self._needed_minimums(regions))
         example = self._example(self._listed[0], outside(regions), self._has_defaults)
-        stopped = "" if free.doubt else self._stopped_action(free, countdown(seconds / 4))
+        stopped = self._stopped_action(free, countdown(seconds / 4))
         return replace(self._settings, free=replace(free, example=example, stopped=stopped))
 
     def example(self, condition: fo.Term, remaining: Remaining) -> Scope | None:

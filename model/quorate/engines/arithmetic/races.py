@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import repeat
+from itertools import product, repeat
 from typing import Any
 
 import z3
@@ -117,10 +117,17 @@ class RaceSearch:
 
     def has_race(self, condition: Term, most_steps: int, remaining: Remaining) -> bool:
         """Whether some values that satisfy the condition have a race of at most this depth."""
+        inexact = [action for action in self._actions if not self._is_exact(action, remaining)]
+        # Nothing replays this race, so it must not jump over a time at which a guard fails.
+        is_single = fo.equal(REPETITIONS(), fo.number(1))
+        steps, assumed = self._steps, [self._holds(condition)]
         for depth in range(most_steps + 1):
             if depth == len(self._solvers):
                 self._unrolled()
-            if model_of(self._solvers[depth], remaining, self._holds(condition)) is not None:
+            latest = range(max(depth - 1, 0) * len(self._round), depth * len(self._round))
+            for action, step in product(inexact, latest):
+                assumed.append(z3.Implies(steps.takes(action, step), steps.holds(is_single, step)))
+            if model_of(self._solvers[depth], remaining, *assumed) is not None:
                 return True
         return False
 

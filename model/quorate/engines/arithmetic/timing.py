@@ -1,6 +1,6 @@
 """Finds the numbers of a system that measure time, from how they meet its clock."""
 
-from collections.abc import Hashable, Iterable, Iterator
+from collections.abc import Container, Hashable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from typing import TypeAlias
@@ -10,9 +10,9 @@ from quorate.system.first_order import terms as fo
 from quorate.system.first_order.linear import is_number
 from quorate.system.first_order.terms import Op, Term
 
-_Meeting: TypeAlias = tuple[Hashable, tuple[Term, ...]]
+_Meeting: TypeAlias = tuple[str, tuple[Term, ...]]
 """Terms that have the same unit, after the part of the system that they occur in."""
-_START, _PROPERTIES = object(), object()
+_START, _PROPERTIES = "the initial state", "the properties"
 
 
 @dataclass(frozen=True)
@@ -55,15 +55,15 @@ class Timing:
     @cached_property
     def literals(self) -> set[tuple[int, bool]]:
         """The durations that are written as numbers, each with whether a tick has it."""
-        ticks, found = {tick.name for tick in self.ticks}, set()
+        ticks, found = {tick.name: tick for tick in self.ticks}, set()
         for place, terms in self._timed_meetings:
-            for term in terms:
-                # Alone, -1 usually stands for "never".
-                leaves = self._leaves(term, self._times)
+            counted = ticks[place].updates if place in ticks else {}
+            # Alone, -1 usually stands for "never".
+            for term in (term for term in terms if term is not fo.number(-1)):
+                leaves = self._leaves(_without_counting(term, counted), self._times)
                 numbers = (leaf.data for leaf in leaves if leaf.op is Op.LITERAL)
-                if term is not fo.number(-1):
-                    found |= {(abs(number), place in ticks) for number in numbers if number}
-        return found - {(1, True)}
+                found |= {(abs(number), place in ticks) for number in numbers if number}
+        return found
 
     @cached_property
     def can_be_scaled(self) -> bool:
@@ -157,7 +157,7 @@ class Timing:
         return not (minimum.op is Op.LITERAL and minimum.data >= 0 and bounded.op is Op.APPLY)
 
 
-def _meetings_in(place: Hashable, roots: Iterable[Term]) -> Iterator[_Meeting]:
+def _meetings_in(place: str, roots: Iterable[Term]) -> Iterator[_Meeting]:
     for term in subterms(roots):
         if term.op in (Op.LESS, Op.EQUAL) and is_number(term.arguments[0].domain):
             yield place, term.arguments
@@ -169,6 +169,16 @@ def _meetings_in(place: Hashable, roots: Iterable[Term]) -> Iterator[_Meeting]:
                         place,
                         (fo.Symbol(f"{term.data.name} {position}", (), fo.Numbers())(), argument),
                     )
+
+
+def _without_counting(term: Term, counters: Container[fo.Symbol]) -> Term:
+    """Leave out the 1 by which a tick counts up or down, which is not a duration."""
+    is_step = term.op is Op.ADD and term.arguments[1:] in ((fo.number(1),), (fo.number(-1),))
+    if is_step and any(symbol in counters for symbol in term.arguments[0].symbols):
+        return term.arguments[0]
+    if not is_number(term.domain) or term.op in fo.BINDERS:
+        return term
+    return fo.rebuilt(term, tuple(_without_counting(part, counters) for part in term.arguments))
 
 
 def _has_product(meeting: _Meeting) -> bool:
