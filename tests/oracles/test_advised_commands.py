@@ -12,8 +12,9 @@ from quorate.checker.comparison import by_title
 from quorate.checker.deciding.solve import solve
 from quorate.checker.family import ByHand
 from quorate.checker.parallel.run import Limits
+from quorate.checker.query import ProofFound
 from quorate.checker.selection import Selection
-from quorate.families.pacemaker.advice.edits import edits_of
+from quorate.families.pacemaker.advice.edits import edits_of, precautions_of
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.readers.files import read_cib
 
@@ -83,8 +84,26 @@ RULE = """<rsc_location id="away" resource-discovery="never">
 </rule></rsc_location>"""
 LEVEL = """<fencing-topology><fencing-level id="first" target="b" index="1" devices="gone"/>
 </fencing-topology>"""
+ADDRESS = primitive("app", "ocf:heartbeat:IPaddr2", {"resource-stickiness": 50}, ip="192.0.2.9")
+COPY = primitive("address", "ocf:heartbeat:IPaddr2", ip="192.0.2.9")
+FINITE = WEAK.partition("\n")[0]
+MISORDERED = (
+    '<group id="app">'
+    + primitive(
+        "mount", "ocf:heartbeat:Filesystem", device="/dev/vg/a", directory="/a", fstype="xfs"
+    )
+    + primitive("vg", "ocf:heartbeat:LVM", volgrpname="vg")
+    + "</group>"
+)
 
 CASES = {
+    "copied address": (cib(ADDRESS, COPY, DELAYED), "give app", TWICE),
+    "group order": (cib(MISORDERED, DELAYED), "put vg", "online-needs-dependencies of app"),
+    "finite score": (
+        cib(ADDRESS, MOUNT[1], DELAYED, constraints=FINITE),
+        "raise the score",
+        "follows-after-takeover of app",
+    ),
     "option": (cib(APP, DELAYED, options={"stonith-enabled": "false"}), "set stonith-en", TWICE),
     "ban beside a preference": (cib(APP, DELAYED, constraints=BAN), "remove", BACK),
     "set and rule": (cib(APP, primitive("other"), DELAYED, constraints=RULE), "remove", BACK),
@@ -128,7 +147,7 @@ def lines_for(tool, steps):
 def run(tool, steps, file):
     environment = {"PATH": os.environ["PATH"], "HOME": str(file.parent), "CIB_file": str(file)}
     for line in lines_for(tool, steps):
-        filled = line.replace("<agent>", "fence_virsh")
+        filled = line.replace("<agent>", "fence_virsh").replace("<ip-of-app>", "192.0.2.8")
         filled = filled.replace("<parameters>", " ".join(map("=".join, ACCESS.items())))
         if filled.startswith("pcs "):
             filled = f"pcs -f {file.name} {filled.removeprefix('pcs ')}"
@@ -156,6 +175,7 @@ def in_order(config):
         Pacemaker()
         .dump(replace(config, **fields))
         .replace("'stonith:<agent>'", "stonith:fence_virsh")
+        .replace("'ip=<ip-of-app>'", "ip=192.0.2.8")
     )
 
 
@@ -187,7 +207,7 @@ def warnings_about(file):
 
 def holds(config, title):
     results = solve(Selection(Pacemaker(), config, (title,)), Limits(processes=1))
-    return by_title(results)[title].as_expected
+    return isinstance(by_title(results)[title].answer, ProofFound)
 
 
 @pytest.mark.parametrize("tool", ["pcs", "crm"])
@@ -195,7 +215,8 @@ def holds(config, title):
 def test_commands_repair_the_claim_and_their_undo_restores(tmp_path, xml, decision, title, tool):
     (file := tmp_path / "cib.xml").write_text(xml, encoding="utf-8")
     before = read_cib(xml)[0]
-    edit = next(edit for edit in edits_of(before) if edit.decision.startswith(decision))
+    edits = (*edits_of(before), *(edit for edit, _ in precautions_of(before)))
+    edit = next(edit for edit in edits if edit.decision.startswith(decision))
     warnings = warnings_about(file)
     changed = run(tool, edit.commands.make, file)
     assert not errors_in(changed)

@@ -180,6 +180,14 @@ def test_a_password_may_be_unknown(read):
     assert not read(BASE + 'pcs stonith update pdu password="$(cat secret)"').unmodelled
 
 
+@pytest.mark.parametrize(
+    ("option", "is_read"), [("ping_timeout=1", False), ("link_priority=1", True)]
+)
+def test_the_ping_timers_of_a_link_are_not_dropped(read, option, is_read):
+    script = BASE.replace(" a b c\n", f" a b c transport knet link {option}\n")
+    assert bool(read(script).unmodelled) != is_read
+
+
 def test_quorum_follows_the_commands(read):
     two = "pcs cluster setup lab b addr=192.0.2.2 a\n"
     assert (read(two).names, read(two).corosync.two_node) == (("b", "a"), True)

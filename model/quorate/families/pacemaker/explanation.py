@@ -280,7 +280,7 @@ def _used_twice(scenario: Subsystem, rows: Sequence[Row], placed: Placed) -> Tol
     conclusion = [
         f"Two resources can use {thing} at once: {owners}.",
         "Pacemaker keeps each resource on one node, but does not compare their parameters.",
-        *(f"The same holds for {other}: {names}." for other, names in others),
+        *(f"Two resources also use {other}: {names}." for other, names in others),
     ]
     return Told(config.names, rows, conclusion, causes, causes)
 

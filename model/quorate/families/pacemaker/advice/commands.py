@@ -134,14 +134,14 @@ def set_meta(resource: str, name: str, old: str, new: str) -> Commands:
 
 
 def set_parameter(member: Primitive, name: str, placeholder: str) -> Commands:
+    """Only with --force does pcs restore a value that another resource has too."""
     own = shlex.quote(member.name)
-    make, undo = (
-        _either(
-            f"resource update {own} {name}={value}", f"crm resource param {own} set {name} {value}"
-        )
-        for value in (placeholder, shlex.quote(member.parameter(name)))
-    )
-    return steps(make, undo)
+
+    def setting(value: str, option: str = "") -> Steps:
+        pcs = f"resource update {own} {name}={value}{option}"
+        return _either(pcs, f"crm resource param {own} set {name} {value}")
+
+    return steps(setting(placeholder), setting(shlex.quote(member.parameter(name)), " --force"))
 
 
 def move_in_group(group: str, member: str, *, before: str, after: str) -> Commands:
