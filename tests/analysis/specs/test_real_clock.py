@@ -33,6 +33,7 @@ class Lease(q.Spec):
     @q.action
     def take(self):
         q.require(self.granted is not None and self.now > self.granted + self.ttl)
+        {take}
         self.taken = True
 
     @q.always
@@ -43,7 +44,8 @@ class Lease(q.Spec):
 """
 TICK = "self.now += 1"
 ENDS = [
-    ({"tick": f"q.require(self.now < 60); {TICK}"}, "at 60; remove the guard self.now < 60"),
+    ({"tick": f"q.require(self.now < 60); {TICK}"}, "at now = 60; remove the guard self.now < 60"),
+    ({"take": "q.require(self.now <= 60)"}, "at now = 60; remove the guard self.now <= 60"),
     *more(
         [
             (
@@ -51,7 +53,7 @@ ENDS = [
                     "clock": "Annotated[q.Clock, q.Range(0, 60)]",
                     "tick": "self.now = min(self.now + 1, 60)",
                 },
-                "at 60; remove its q.Range",
+                "at now = 60; remove its q.Range",
             ),
             ({"tick": f"q.require(self.now < self.most); {TICK}"}, "self.now < self.most"),
             (
@@ -70,7 +72,7 @@ ENDS = [
 @pytest.fixture
 def lease(tmp_path):
     def written(**parts):
-        usual = {"clock": "q.Clock", "tick": TICK, "hold": "self.hold", "more": ""}
+        usual = {"clock": "q.Clock", "tick": TICK, "hold": "self.hold", "take": "", "more": ""}
         (tmp_path / "lease.py").write_text(LEASE.format(**usual | parts), encoding="utf-8")
         return tmp_path / "lease.py"
 
@@ -95,7 +97,7 @@ def test_a_clock_with_an_end_gives_no_condition(lease, parts, remedy):
 def test_a_check_says_if_the_clock_ends_before_a_timer(lease, ttl, hold, is_said):
     path = lease(**ENDS[0][0])
     report = q.check(path, claims="exclusive", constants={"ttl": ttl, "hold": hold})
-    assert ("the end of the clock now at 60" in report.results[0].condition) == is_said
+    assert ("the end of the clock at now = 60" in report.results[0].condition) == is_said
 
 
 @pytest.mark.parametrize(

@@ -1,10 +1,10 @@
 """Finds out whether a spec's clock ends, because a range, a guard or a constraint bounds it."""
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from itertools import product
 
 from quorate.checker.deciding.inferred import Safety
@@ -37,12 +37,12 @@ class ClockEnd:
 
     @property
     def text(self) -> str:
-        at = "" if self.last is None else f" at {self.last}"
-        return f"the end of the clock {self.clock}{at}"
+        at = "" if self.last is None else f" at {self.clock} = {self.last}"
+        return f"the end of the clock{at}"
 
     @property
     def remedy(self) -> str:
-        return f"remove {enumerated(self.bounds or ['its bound'])}"
+        return f"remove {enumerated(self.bounds or ['the bound on the time in its action'])}"
 
 
 def compiled_part(instance: SpecInstance) -> CompiledSpec:
@@ -60,7 +60,7 @@ def timing_of(spec: CompiledSpec) -> Timing | None:
 
 @lru_cache(maxsize=8)
 def clock_end(instance: SpecInstance) -> ClockEnd | None:
-    """Return the end of the clock, if there is a time beyond which no tick leads in any state."""
+    """Return the end of the clock, if a tick or another action is impossible beyond some time."""
     if instance.clock is None:
         return None
     with suppress(InputError, UntranslatableError):
@@ -76,54 +76,80 @@ def _high(instance: SpecInstance) -> int | None:
     return declared.high if isinstance(declared, IntType) else None
 
 
+@dataclass(frozen=True)
+class _Steps:
+    """Asks whether some `actions` are possible in any state. Ticks count only if time passes."""
+
+    timing: Timing
+    actions: Sequence[fo.Transition]
+
+    @cached_property
+    def _solver(self) -> Solver:
+        return Solver(self.timing.system.sorts)
+
+    def _allow(self, condition: Callable[[fo.Transition], fo.Term]) -> bool:
+        now = self.timing.clock()
+        for action in self.actions:
+            advances = [fo.less(now, action.after(now))] if action in self.timing.ticks else []
+            answer = self._solver.check([action.guard, *advances, condition(action)], _SECONDS)
+            if not isinstance(answer, Unsatisfiable):
+                return True
+        return False
+
+    def lead_beyond(self, counter: fo.Term, *times: fo.Term) -> bool:
+        return self._allow(lambda step: fo.and_(*(fo.less(t, step.after(counter)) for t in times)))
+
+    def always_raise(self, counter: fo.Term) -> bool:
+        return not self._allow(lambda step: fo.not_(fo.less(counter, step.after(counter))))
+
+
 def _end_of(spec: CompiledSpec, timing: Timing) -> ClockEnd | None:
-    solver, now = Solver(spec.system.sorts), timing.clock()
-
-    def can_tick(condition: Callable[[fo.Transition], fo.Term]) -> bool:
-        ticks = ([t.guard, fo.less(now, t.after(now)), condition(t)] for t in timing.ticks)
-        return any(not isinstance(solver.check(t, _SECONDS), Unsatisfiable) for t in ticks)
-
-    def passes(*times: fo.Term, counter: fo.Term = now) -> bool:
-        return can_tick(lambda tick: fo.and_(*(fo.less(t, tick.after(counter)) for t in times)))
-
-    def always_grows(counter: fo.Term) -> bool:
-        return not can_tick(lambda tick: fo.not_(fo.less(counter, tick.after(counter))))
-
+    ticks, now = _Steps(timing, timing.ticks), timing.clock()
     multiples = (fo.multiply(fo.number(1000), constant()) for constant in timing.constants)
     far = fo.number(_FAR), *multiples
-    if passes(*far):
-        # A count of the ticks so far, or of those that are left, can end the clock too.
-        for counter, sign in product(timing.tick_counters, (1, -1)):
-            signed = fo.multiply(fo.number(sign), counter())
-            if always_grows(signed) and not passes(*far, counter=signed):
-                bound = f"the limit on {counter.name}"
-                return ClockEnd(timing.clock.name, None, (bound,), may_cut_a_timer=True)
-        return None
-    end = ClockEnd(timing.clock.name, None, tuple(_bounds(spec, timing)), may_cut_a_timer=True)
-    if passes(fo.number(_FAR)):
-        return end
+    if not ticks.lead_beyond(now, *far):
+        return _described(spec, ticks)
+    # A count of the ticks so far, or of those that are left, can end the clock too.
+    for counter, sign in product(timing.tick_counters, (1, -1)):
+        signed = fo.multiply(fo.number(sign), counter())
+        if ticks.always_raise(signed) and not ticks.lead_beyond(signed, *far):
+            bound = f"the limit on {counter.name}"
+            return ClockEnd(timing.clock.name, None, (bound,), may_cut_a_timer=True)
+    # So can a horizon after which another action is no longer taken.
+    limited = [] if timing.counts_from_zero else [*filter(timing.limits_of, timing.system.actions)]
+    return _described(spec, _Steps(timing, limited[:1])) if limited else None
+
+
+def _described(spec: CompiledSpec, steps: _Steps) -> ClockEnd:
+    timing, now = steps.timing, steps.timing.clock()
+    end = ClockEnd(timing.clock.name, None, tuple(_bounds(spec, steps)), may_cut_a_timer=True)
+    symbols = (timing.clock, *(p for action in steps.actions for p in action.parameters))
+    highs = (symbol.result.high for symbol in symbols if isinstance(symbol.result, fo.Numbers))
+    numbers = {*(number for number, _ in timing.literals), *filter(None, highs)}
     # A constraint ends the clock one tick after the number that it names.
-    high = _high(spec.instance)
-    numbers = {*(number for number, _ in timing.literals), _FAR if high is None else high}
     times = sorted({number + step for number in numbers for step in (-1, 0, 1)})
-    if (last := next((time for time in times if not passes(fo.number(time))), _FAR)) >= _FAR - 1:
+    last = next((time for time in times if not steps.lead_beyond(now, fo.number(time))), None)
+    if last is None:
         return end
-    timers = {number for number, in_tick in timing.literals if not (in_tick and number >= last - 1)}
+    ending = {action.name for action in steps.actions}
+    timers = {n for n, place in timing.literals if not (place in ending and abs(n - last) <= 1)}
     start = getattr(spec.instance.spec, end.clock, 0)
     fit = isinstance(start, int) and start + sum(timers) < last and not timing.durations
     return replace(end, last=last, may_cut_a_timer=not fit)
 
 
-def _bounds(spec: CompiledSpec, timing: Timing) -> Iterator[str]:
-    instance, clock = spec.instance, timing.clock.name
+def _bounds(spec: CompiledSpec, steps: _Steps) -> Iterator[str]:
+    instance, clock = spec.instance, steps.timing.clock
     if _high(instance) is not None:
         yield "its q.Range"
-    ticks = {tick.name for tick in timing.ticks}
+    actions = {action.name for action in steps.actions}
     constants = {attribute.name for attribute in instance.attributes if attribute.is_constant}
     for guard in spec.requirements:
-        names = {*re.findall(r"\bself\.(\w+)", guard.text)}
-        if ticks.intersection(guard.actions) and names - constants == {clock}:
+        names = {*re.findall(r"(?<![\w.])[^\W\d][\w.]*", guard.text)}
+        others = names - {f"self.{name}" for name in constants}
+        is_limit = {name for name in others if not name.isupper()} == {f"self.{clock.name}"}
+        if is_limit and actions.intersection(guard.actions):
             yield f"the guard {guard.text}"
     for constraint in instance.with_role(Role.CONSTRAINT):
-        if timing.clock in spec.conditions.get(constraint.name, fo.TRUE).symbols:
+        if clock in spec.conditions.get(constraint.name, fo.TRUE).symbols:
             yield f"the constraint {constraint.name}"

@@ -90,7 +90,11 @@ class Problem:
     ) -> list[Region]:
         time = PassingTime(solver, seconds / 8)
         regions = time.without_stopping_alternatives(regions)
-        if (fine := self._for_any_tick(solver, regions, seconds / 2)) is None:
+        fine = None
+        # The spec may be usable only with values for the durations that are not solved for.
+        with suppress(InputError, TooLarge):
+            fine = self._for_any_tick(solver, regions, seconds / 2)
+        if fine is None:
             solver.free = replace(solver.free, whole_ticks=True)
         elif not solver.has_values(fine):
             doubt = "every condition that was found is safe only because time passes in whole ticks"

@@ -324,6 +324,8 @@ def _how_to_shrink(instance: SpecInstance, name: str, values: int) -> str:
             remedies[0] += f" (whole histories are kept, because {reader} may read them)"
     elif name == NETWORK and issubclass(instance.spec, Network):
         remedies = ["lower its capacity", "send fewer messages"]
+    elif name == instance.clock:
+        remedies = ["add lemmas about time", "bound it for a partial result"]
     elif name.endswith((PC, LOCALS)):
         name = f"the state of the process {name.rpartition('.')[0]}"
         remedies = ["give it fewer local variables and values"]

@@ -40,7 +40,7 @@ def without_bad_conditions(results: Sequence[Result]) -> Sequence[Result]:
     elif lost := free.stopped or next(_unreached(results), ""):
         reason = (
             f"{candidate} may be safe only because it stops the protocol, since {lost} was not "
-            "seen to happen under it"
+            "seen to happen under it; if that action is meant to follow a fault, add the fault"
         )
     else:
         # The search may have missed a race, and then no lemma could exclude the failing step.

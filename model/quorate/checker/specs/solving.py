@@ -312,7 +312,8 @@ class Solver:
 
     def proves(self, regions: Sequence[Region], seconds: float) -> bool:
         """Whether a check would prove the properties for the values outside the regions."""
-        free = replace(self.free, condition=condition_text(regions, self.names))
+        example = self._example(self._listed[0], outside(regions), self._has_defaults)
+        free = replace(self.free, condition=condition_text(regions, self.names), example=example)
         instances = replace(self._settings, free=free).instances(self._spec)
         general = [instance for instance in instances if ANY in instance.sizes.values()]
         claims = (claim for instance in general or instances for claim in claims_of(instance))

@@ -21,7 +21,8 @@ from quorate.system.first_order.linear import Linear
 
 _ROLES = (2, 3, 4)
 """The numbers of weighted members. A race seldom needs more kinds of member."""
-_TESTED_SIZES = (7, 10, 13)
+_TESTED_SIZES = (7, 8, 9, 10, 13)
+"""A boundary such as `3 * f == n` has values only at some sizes."""
 _MARGIN = 20
 
 
@@ -105,10 +106,16 @@ class ThresholdSolver(Solver):
         self, region: Region, regions: Sequence[Region], remaining: Remaining
     ) -> Iterator[NearMiss | None]:
         """Yield the result of replaying a race at each tested size that has a boundary."""
+        length = length_of(self._sort)
+        # A race in which all members are faulty, or none is, teaches little.
+        constants = (term for side in region for term in side.factors if term is not length)
+        is_usual = fo.and_(
+            *(fo.and_(fo.less(fo.number(0), c), fo.less(c, length)) for c in constants)
+        )
+        boundary = places_outside(region, regions)[:-1]
         for size in _TESTED_SIZES:
-            places = (
-                fo.and_(self._has_size(size), p) for p in places_outside(region, regions)[:-1]
-            )
+            wishes = product((is_usual, fo.TRUE), boundary)
+            places = (fo.and_(self._has_size(size), *wish) for wish in wishes)
             edges = [place for place in places if self.example(place, remaining) is not None]
             if edges:
                 yield next(self._misses_at(edges, size, region, remaining), None)
@@ -117,9 +124,9 @@ class ThresholdSolver(Solver):
         self, places: Sequence[fo.Term], size: int, region: Region, remaining: Remaining
     ) -> Iterator[NearMiss]:
         text = condition_text([region], self.names)
-        for search in self._searches:
+        for place, search in product(places, self._searches):
             assert isinstance(search, WeightedSearch)
-            for place, race in product(places, search.unsafe.values()):
+            for race in search.unsafe.values():
                 variant = search.variant(race, place, remaining)
                 miss = variant and near_miss(self._with_size(size), search.lifted(variant), text)
                 if miss:

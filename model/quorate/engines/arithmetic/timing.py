@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TypeAlias
 
-from quorate.engines.inference.atoms import conjuncts, subterms
+from quorate.engines.inference.atoms import conjuncts, formulas, subterms
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.linear import is_number
 from quorate.system.first_order.terms import Op, Term
@@ -53,8 +53,8 @@ class Timing:
         return [constant for constant in self.constants if constant in self._times]
 
     @cached_property
-    def literals(self) -> set[tuple[int, bool]]:
-        """The durations that are written as numbers, each with whether a tick has it."""
+    def literals(self) -> set[tuple[int, str]]:
+        """The durations that are written as numbers, each with its action or other place."""
         ticks, found = {tick.name: tick for tick in self.ticks}, set()
         for place, terms in self._timed_meetings:
             counted = ticks[place].updates if place in ticks else {}
@@ -62,8 +62,36 @@ class Timing:
             for term in (term for term in terms if term is not fo.number(-1)):
                 leaves = self._leaves(_without_counting(term, counted), self._times)
                 numbers = (leaf.data for leaf in leaves if leaf.op is Op.LITERAL)
-                found |= {(abs(number), place in ticks) for number in numbers if number}
+                found |= {(abs(number), place) for number in numbers if number}
         return found
+
+    @cached_property
+    def counts_from_zero(self) -> bool:
+        """Whether some timer runs from the start, so that `now <= limit` is a deadline too."""
+        limits = {part for action in self.system.actions for part in self.limits_of(action)}
+        comparisons = {limit.arguments[0] if limit.op is Op.NOT else limit for limit in limits}
+        roots = [*formulas(self.system), *self.properties]
+        return any(
+            self._is_absolute(term)
+            and term not in comparisons
+            and fo.number(0) not in term.arguments
+            for term in subterms(roots)
+        )
+
+    def limits_of(self, action: fo.Transition) -> list[Term]:
+        """Return the parts of a guard that are false from some fixed time on."""
+        limits = []
+        for part in conjuncts(action.guard):
+            comparison = part.arguments[0] if part.op is Op.NOT else part
+            if comparison.op is Op.LESS and self._is_absolute(comparison):
+                earlier = comparison.arguments[part.op is Op.NOT]
+                limits += [part] if self.clock in earlier.symbols else []
+        return limits
+
+    def _is_absolute(self, term: Term) -> bool:
+        """Whether a term compares the clock with nothing but constants."""
+        is_comparison = term.op in (Op.LESS, Op.EQUAL) and not term.free
+        return is_comparison and term.symbols - {*self.constants} == {self.clock}
 
     @cached_property
     def can_be_scaled(self) -> bool:

@@ -403,6 +403,10 @@ class Library:
         raise Refusal("use + - * // % on numbers, and | & - ^ on sets; this is not compiled")
 
     def subscript(self, target: Value, key: Value) -> Value:
+        match target, key:
+            case Known(enum.EnumType() as labels), Known(str(name)) if name in labels.__members__:
+                return self.constants.lift(labels[name])
+
         def item(option: Value) -> Value:
             if isinstance(option, Product):
                 return self._position(option.items, key)
