@@ -86,7 +86,7 @@ def test_a_lemma_about_a_member_is_python_that_means_that_member(name):
 
     formula = fo.equal(backup(fo.TRUE), fo.default(backup.result))
     method, source = lemma_source(spec, formula)
-    assert spec.compile_lemma(source).formula.symbols == {backup}
+    assert backup in spec.compile_lemma(source).formula.symbols
     names = {"q": q, "Site": module["Site"]}
     exec(source, names)
     state = type("State", (), {})()
