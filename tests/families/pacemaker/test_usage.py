@@ -1,12 +1,15 @@
 """Resources are judged by what they use: rivals, providers and followers, and their sound twins."""
 
 import json
+import subprocess
+import sys
 from dataclasses import replace
 
 import pytest
 
 import quorate
 from quorate.checker.results import Mark
+from quorate.evidence.certificates.manifest import Manifest
 from quorate.families.pacemaker.dependencies import dependencies_of
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.followers import follower_of
@@ -224,6 +227,26 @@ def test_a_sticky_address_gets_a_warning_and_a_verified_fix(tmp_path, stickiness
 def test_the_fix_removes_the_cause(tmp_path, lines, decision):
     advice = quorate.advise(checked(tmp_path, *lines)[0])
     assert (advice.forgotten or advice.repairs[0]).decisions == (decision,)
+
+
+@pytest.mark.slow
+def test_a_certificate_from_before_a_dependency_was_known_is_still_confirmed(tmp_path, monkeypatch):
+    lines = DLM, LVMLOCKD, f"primitive app {mount('/dev/sdb', 'gfs2')}", "clone mounts app"
+    orders = "order o Mandatory: locks lvm-locks", "order p Mandatory: lvm-locks mounts"
+    (path := tmp_path / "lab.crm").write_text(
+        text("ab", DELAYED, *lines, *orders), encoding="utf-8"
+    )
+    earlier = (
+        "import sys, quorate; from quorate.families.pacemaker import dependencies as d\n"
+        "d.used_by = lambda _: []\n"
+        "quorate.check(sys.argv[1], claims='online-needs-dependencies of mounts',\n"
+        "    output=sys.argv[2], limits=quorate.Limits(processes=1))"
+    )
+    subprocess.run([sys.executable, "-c", earlier, path, tmp_path / "out"], check=True)
+    monkeypatch.setattr(Manifest, "is_of_this_build", False)
+    report = quorate.recheck(tmp_path / "out", limits=quorate.Limits(processes=1))
+    assert report.exit_code == 0
+    assert "CONFIRMED FOR OTHER RULES" in " ".join(report.lines())
 
 
 @pytest.mark.slow
