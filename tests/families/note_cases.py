@@ -174,6 +174,9 @@ PACEMAKER = {
         "no-notify": HANA.sub("suse:SAPHana ", "heartbeat:mysql "),
         "extreme-time": HANA.sub("stonith-enabled=true", "transition-delay=1h"),
     },
+    (CONDITION, "comes-back-after-crash of nfs"): {
+        "no-lock-manager": DRBD.sub("fstype=xfs", "fstype=gfs2"),
+    },
     (CONDITION, "comes-back-after-crash of web"): {
         "pcs-config-only": fixture("../families/pacemaker/testdata/shop.pcs-0.12.txt"),
     },
@@ -191,7 +194,6 @@ PACEMAKER = {
     },
     (NO_PROOF, "no-dual-activity of nfs"): {
         "used-twice": DRBD.sub("group nfs mount", "clone mounts mount\ngroup nfs"),
-        "no-lock-manager": DRBD.sub("fstype=xfs", "fstype=gfs2"),
     },
 }
 

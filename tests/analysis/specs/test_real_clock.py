@@ -42,6 +42,30 @@ class Lease(q.Spec):
 
     {more}
 """
+RETRIES = """
+import quorate as q
+
+class Retries(q.Spec):
+    wait: q.Const[int] = 2
+    hold: q.Const[int] = 6
+    retries: q.Const[int] = 3
+    now: q.Clock = 0
+    tried_at: int = 0
+    tries: int = 0
+
+    @q.action
+    def tick(self):
+        self.now += 1
+
+    @q.action
+    def retry(self):
+        q.require(self.tries < self.retries and self.now > self.tried_at + self.wait)
+        self.tries, self.tried_at = self.tries + 1, self.now
+
+    @q.always
+    def outlasts_the_holder(self):
+        return self.tries < self.retries or self.now >= self.hold
+"""
 TICK = "self.now += 1"
 ENDS = [
     ({"tick": f"q.require(self.now < 60); {TICK}"}, "at now = 60; remove the guard self.now < 60"),
@@ -79,8 +103,8 @@ def lease(tmp_path):
     return written
 
 
-def solved(path, names, **options):
-    report = q.check(path, solve_for=names.split(","), limits=q.Limits(seconds=20), **options)
+def solved(path, names, seconds=20):
+    report = q.check(path, solve_for=names.split(","), limits=q.Limits(seconds=seconds))
     (data,) = report.to_json()
     assert ("whole ticks" in report.results[0].condition) == data["whole_ticks"]
     return data["safe_if"].split(" and ")[0], data["whole_ticks"]
@@ -118,6 +142,11 @@ def test_a_check_says_if_the_clock_ends_before_a_timer(lease, ttl, hold, is_said
 )
 def test_a_condition_holds_for_any_tick_or_says_that_it_does_not(lease, parts, names, expected):
     assert solved(lease(**parts), names) == expected
+
+
+def test_a_count_of_strict_timeouts_is_not_proved_for_a_finer_tick(tmp_path):
+    (path := tmp_path / "retries.py").write_text(RETRIES, encoding="utf-8")
+    assert solved(path, "retries", seconds=8) == ("retries >= 2", True)
 
 
 def test_the_slack_of_a_whole_tick_is_really_unsafe(lease):

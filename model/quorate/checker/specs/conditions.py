@@ -54,8 +54,7 @@ class Problem:
         solver, regions = self._searched(self.free.names, seconds)
         if never_safe := solver.never_safe(countdown(seconds / 2)):
             return never_safe
-        timing = timing_of(compiled_part(self._instance(self.free.names)))
-        if timing and any(duration.name in self.free.names for duration in timing.durations):
+        if timing_of(compiled_part(self._instance(self.free.names))):
             regions = self._on_a_real_clock(solver, regions, seconds)
         return solver.settings_for(regions, seconds)
 
