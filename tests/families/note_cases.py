@@ -141,6 +141,7 @@ PACEMAKER = {
         "undefined-host": SCRIPT.add("*", "ssh $HOST pcs resource create app Dummy"),
     },
     (CONDITION, "comes-back-after-crash of nfs"): {
+        "no-lock-manager": DRBD.sub("fstype=xfs", "fstype=gfs2"),
         "slow-fencing": DRBD.add("given.with.toml", "measured.fencing = 61"),
         "ipmi-only": DRBD.sub(r"(?<=nfs\d) pdu"),
         "no-host-list": DRBD.sub(r'pcmk_host_map="\S+'),
@@ -173,9 +174,6 @@ PACEMAKER = {
     (CONDITION, "comes-back-after-crash of database-clone"): {
         "no-notify": HANA.sub("suse:SAPHana ", "heartbeat:mysql "),
         "extreme-time": HANA.sub("stonith-enabled=true", "transition-delay=1h"),
-    },
-    (CONDITION, "comes-back-after-crash of nfs"): {
-        "no-lock-manager": DRBD.sub("fstype=xfs", "fstype=gfs2"),
     },
     (CONDITION, "comes-back-after-crash of web"): {
         "pcs-config-only": fixture("../families/pacemaker/testdata/shop.pcs-0.12.txt"),
