@@ -70,6 +70,7 @@ TICK = "self.now += 1"
 ENDS = [
     ({"tick": f"q.require(self.now < 60); {TICK}"}, "at now = 60; remove the guard self.now < 60"),
     ({"take": "q.require(self.now <= 60)"}, "at now = 60; remove the guard self.now <= 60"),
+    ({"take": "q.require(self.now >= self.ttl and self.now <= 60)"}, "the guard self.now <= 60"),
     *more(
         [
             (

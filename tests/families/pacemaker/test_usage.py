@@ -165,6 +165,22 @@ def test_the_stickiness_of_a_group_is_the_sum_of_its_members():
     assert follower_of(config, config.resource["front"]).stickiness == 107
 
 
+@pytest.mark.parametrize(
+    ("lines", "doubt"),
+    [
+        ([], ""),
+        (["location l ip -inf: c"], "ip may not run on c, but its primary may"),
+        (["location l ip -inf: c", "location m replicas -inf: c"], ""),
+        (["location l ip rule 5000: defined pingd"], "the score of the rule l may outweigh"),
+    ],
+)
+def test_following_is_not_proved_if_a_ban_or_a_rule_may_prevent_it(lines, doubt):
+    colocation = "colocation c 2000: ip replicas:Promoted"
+    config = cluster("abc", DELAYED, PRIMARY, ADDRESS, colocation, *lines)
+    found = claim_of(config, "follows-after-takeover of ip").doubt
+    assert (bool(found), found.startswith(doubt)) == (bool(doubt), True)
+
+
 @pytest.mark.slow
 def test_a_copied_group_fails_with_both_lines_and_a_verified_fix(tmp_path):
     lines = (f"primitive {name} {mount('/dev/sdb')}" for name in ("one", "two"))

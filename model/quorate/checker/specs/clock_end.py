@@ -10,7 +10,7 @@ from itertools import product
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.specs.model import compiled, sliced
 from quorate.engines.arithmetic.timing import Timing
-from quorate.engines.inference.atoms import formulas_of
+from quorate.engines.inference.atoms import formulas_of, subterms
 from quorate.errors import InputError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.instance import SpecInstance
@@ -116,8 +116,17 @@ def _end_of(spec: CompiledSpec, timing: Timing) -> ClockEnd | None:
             bound = f"the limit on {counter.name}"
             return ClockEnd(timing.clock.name, None, (bound,), may_cut_a_timer=True)
     # So can a horizon after which another action is no longer taken.
-    limited = [] if timing.counts_from_zero else [*filter(timing.limits_of, timing.system.actions)]
-    return _described(spec, _Steps(timing, limited[:1])) if limited else None
+    for action in timing.system.actions:
+        if not all(_is_deadline(spec, timing, limit) for limit in timing.limits_of(action)):
+            return _described(spec, _Steps(timing, [action]))
+    return None
+
+
+def _is_deadline(spec: CompiledSpec, timing: Timing, limit: fo.Term) -> bool:
+    """A fixed number may be a horizon in any spec, so no solved condition may rest on one."""
+    numbers = (term.data for term in subterms([limit]) if term.op is fo.Op.LITERAL)
+    is_fixed = any(isinstance(number, int) and abs(number) > 1 for number in numbers)
+    return timing.counts_from_zero and not (spec.instance.free and is_fixed)
 
 
 def _described(spec: CompiledSpec, steps: _Steps) -> ClockEnd:

@@ -479,6 +479,7 @@ def _follows(config: Config, resource: Resource) -> Claim:
         _FOLLOWS,
         cover="has_taken_over",
         remedy=scenario.follower.remedy,
+        doubt=scenario.follower.doubt,
         name="follows-after-takeover",
         sentence=f"when {primary} moves to another node, {name} follows it",
         why="otherwise clients still reach the old node",

@@ -33,6 +33,8 @@ class Follower:
     primary_nodes: frozenset[str]
     preferences: tuple[str, ...]
     """The ids of the location constraints that prefer some of these nodes."""
+    doubt: str
+    """What else may keep the members from following, since these scores leave it out."""
 
     @property
     def remedy(self) -> str:
@@ -100,4 +102,12 @@ def follower_of(config: Config, resource: Resource) -> Follower | None:
         return None
     stickiness = add_scores(*map(scheduler.stickiness, members))
     ids = sorted({location.id for location in locations if location.node in scores})
-    return Follower(colocation, primary, (*members,), stickiness, scores, primary_nodes, (*ids,))
+    rules = (c for other in keys for c in scheduler.units[other].locations if c.condition)
+    doubt = ""
+    if closed := sorted(scheduler.possible(primary) - primary_nodes):
+        doubt = f"{written(resource.name)} may not run on {written(closed[0])}, but its primary may"
+    elif rule := next((rule for rule in rules if rule.score > -INFINITY), None):
+        doubt = f"the score of the rule {written(rule.id)} may outweigh the colocation"
+    return Follower(
+        colocation, primary, (*members,), stickiness, scores, primary_nodes, (*ids,), doubt
+    )
