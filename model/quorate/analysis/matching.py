@@ -8,7 +8,7 @@ With `--against`, its lemmas are checked again under the current rules.
 """
 
 import json
-from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
@@ -24,7 +24,7 @@ from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.deciding.certify import further_conditions, statement
 from quorate.checker.deciding.symmetry import are_one
 from quorate.checker.installed import families
-from quorate.checker.model import Model, Scenario, inferred_variables
+from quorate.checker.model import Model, Scenario
 from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
 from quorate.checker.query import Query, QueryKind, queries_about
 from quorate.checker.selection import Selection
@@ -78,7 +78,7 @@ def compare(manifest: Manifest, stored: StoredSystem | StoredFirstOrderSystem) -
     except (InputError, *UNREADABLE) as error:
         return RuleComparison((f"its cluster or its assumptions cannot be read: {error}",))
     differences = rule_differences(stored, today.stored)
-    if differences and not may_be_of_other_rules(manifest, stored, today.stored, today.inferred):
+    if differences and not may_be_of_other_rules(manifest, stored, today.stored):
         return RuleComparison(
             ("its model does not match the cluster and assumptions that it names",)
         )
@@ -125,7 +125,6 @@ class _Today:
     model: Model
     stored: StoredSystem
     queries: Mapping[str, Query]
-    inferred: Collection[str]
 
     def asks(self, title: str, manifest: Manifest) -> bool:
         """The query with this title is what the certificate proves."""
@@ -143,13 +142,7 @@ def _build(written: str) -> _Today:
     scenario, _ = families.read(json_object(written))
     claims, model = families.claims(scenario), scenario.model()
     queries = {q.stored_title: q for claim in claims for q in queries_about(claim, thorough=False)}
-    return _Today(
-        scenario.subject.name,
-        model,
-        StoredSystem(model.system),
-        queries,
-        inferred_variables(scenario),
-    )
+    return _Today(scenario.subject.name, model, StoredSystem(model.system), queries)
 
 
 def _is_of_the_catalogue(title: str, today: _Today) -> bool:
@@ -361,10 +354,7 @@ class Claims:
         if differences and isinstance(stored, StoredSystem) and isinstance(today, StoredSystem):
             differences = rule_differences(stored, today)
             # A claim file can change without quorate.
-            inferred = inferred_variables(query.claim.scenario)
-            if "own" not in then.scenario and not may_be_of_other_rules(
-                manifest, stored, today, inferred
-            ):
+            if "own" not in then.scenario and not may_be_of_other_rules(manifest, stored, today):
                 return RuleComparison((*objections, *outdated))
         if property_ != manifest.claim:
             outdated.append("its formula differs from the current property; prove it again")

@@ -6,7 +6,7 @@ The model has a system, and explains a run of it in an *explanation*, as text, d
 Claims are compared and grouped by their scenario, so it must be hashable.
 """
 
-from collections.abc import Callable, Collection, Hashable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass
 from typing import Any, Protocol, runtime_checkable
 
@@ -103,19 +103,6 @@ class Scenario(Protocol):
 
     def __hash__(self) -> int:
         """Return a hash that is equal for equal scenarios, which share one model."""
-
-
-@runtime_checkable
-class WithInferredParts(Protocol):
-    """A scenario whose model has parts that the rules infer, and that its subject does not list."""
-
-    @property
-    def inferred_variables(self) -> Collection[str]:
-        """The variables whose members may therefore differ between releases."""
-
-
-def inferred_variables(scenario: Scenario) -> Collection[str]:
-    return scenario.inferred_variables if isinstance(scenario, WithInferredParts) else ()
 
 
 class SymmetryClass(Protocol):

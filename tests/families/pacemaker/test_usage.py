@@ -9,7 +9,6 @@ import pytest
 
 import quorate
 from quorate.checker.results import Mark
-from quorate.evidence.certificates.manifest import Manifest
 from quorate.families.pacemaker.dependencies import dependencies_of
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.followers import follower_of
@@ -246,7 +245,7 @@ def test_the_fix_removes_the_cause(tmp_path, lines, decision):
 
 
 @pytest.mark.slow
-def test_a_certificate_from_before_a_dependency_was_known_is_still_confirmed(tmp_path, monkeypatch):
+def test_a_certificate_from_before_a_dependency_was_known_is_still_confirmed(tmp_path):
     lines = DLM, LVMLOCKD, f"primitive app {mount('/dev/sdb', 'gfs2')}", "clone mounts app"
     orders = "order o Mandatory: locks lvm-locks", "order p Mandatory: lvm-locks mounts"
     (path := tmp_path / "lab.crm").write_text(
@@ -259,10 +258,9 @@ def test_a_certificate_from_before_a_dependency_was_known_is_still_confirmed(tmp
         "    output=sys.argv[2], limits=quorate.Limits(processes=1))"
     )
     subprocess.run([sys.executable, "-c", earlier, path, tmp_path / "out"], check=True)
-    monkeypatch.setattr(Manifest, "is_of_this_build", False)
     report = quorate.recheck(tmp_path / "out", limits=quorate.Limits(processes=1))
     assert report.exit_code == 0
-    assert "CONFIRMED FOR OTHER RULES" in " ".join(report.lines())
+    assert next(report.lines()).startswith("CONFIRMED  online-needs-dependencies of mounts")
 
 
 @pytest.mark.slow

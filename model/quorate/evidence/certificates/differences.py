@@ -1,7 +1,7 @@
 """How the system and the scenario in a certificate differ from those of today."""
 
 import json
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 from itertools import zip_longest
@@ -31,16 +31,13 @@ class RuleComparison:
     """The proof that the certificate's lemmas give under the current rules, if those differ."""
 
 
-def may_be_of_other_rules(
-    manifest: Manifest, stored: StoredSystem, today: StoredSystem, inferred: Collection[str] = ()
-) -> bool:
+def may_be_of_other_rules(manifest: Manifest, stored: StoredSystem, today: StoredSystem) -> bool:
     """Whether changed rules can explain that two systems differ. They do not change the name of a
-    system, or the nodes, resources and fault counts that a variable ranges over, unless it is
-    one of those whose members are `inferred`."""
+    system, or the nodes, resources and fault counts that a variable ranges over."""
     if manifest.is_of_this_build:
         return rule_differences(stored, today) == _ORDER_OF_GUARDS
     then, now = _members(stored.system), _members(today.system)
-    same_members = all(then[name] == now[name] for name in then.keys() & now.keys() - {*inferred})
+    same_members = all(then[name] == now[name] for name in then.keys() & now.keys())
     return same_members and stored.system.name == today.system.name
 
 

@@ -403,10 +403,15 @@ def _no_loop(scenario: PacemakerScenario) -> Claim:
 
 def claims_under(scenario: PacemakerScenario) -> Sequence[Claim]:
     """Return the claims with exactly this scenario. Earlier releases proved `acyclic` without
-    `by_depth` at any size, and ignored rivals. Their certificates must still open."""
+    `by_depth` at any size, and knew no rivals and fewer needs. Their traces and certificates
+    must still open."""
     claims = [claim for claim in claims_of(scenario.subject) if claim.scenario == scenario]
     if not claims and scenario == PacemakerScenario(scenario.subject, "all") and scenario.tasks:
         return [_doubted(_no_loop(scenario))]
+    if not claims and scenario.kind in {"start", "stop", "beside"} and not scenario.has_all_needs:
+        current = claims_under(replace(scenario, has_all_needs=True))
+        if current and (scenario.uses if scenario.kind == "beside" else scenario.demands):
+            return [replace(claim, scenario=scenario) for claim in current]
     if not claims and scenario.kind == "takeover":
         rivals = claims_under(replace(scenario, kind="rivals"))
         usual = (no_dual_activity(scenario.subject, scenario.resource) for _ in rivals)
@@ -419,7 +424,7 @@ def _order_claims(config: Config, resource: Resource) -> Iterator[Claim]:
     skips = SpecMutant("SKIPS_ORDERS", "no action waits for another", spec.SkipsOrders)
     for scenario, parts in (
         (
-            PacemakerScenario(config, "start", resource.name),
+            PacemakerScenario(config, "start", resource.name).with_all_needs(),
             {
                 "name": "online-needs-dependencies",
                 "sentence": f"{name} starts only after its dependencies are started or promoted",
@@ -428,7 +433,7 @@ def _order_claims(config: Config, resource: Resource) -> Iterator[Claim]:
             },
         ),
         (
-            PacemakerScenario(config, "stop", resource.name),
+            PacemakerScenario(config, "stop", resource.name).with_all_needs(),
             {
                 "name": "offline-in-reverse",
                 "sentence": f"no dependency of {name} is stopped or demoted while it is in use",
@@ -440,7 +445,7 @@ def _order_claims(config: Config, resource: Resource) -> Iterator[Claim]:
         if scenario.demands:
             more = {"mutants": (skips,), "depth_bound": len(scenario.tasks) + 1}
             yield _claim(scenario, "needs_come_first", _ORDER, cover="has_begun", **parts, **more)
-    scenario = PacemakerScenario(config, "beside", resource.name)
+    scenario = PacemakerScenario(config, "beside", resource.name).with_all_needs()
     if scenario.uses:
         yield _claim(
             scenario,

@@ -24,6 +24,8 @@ from quorate.families.pacemaker.config import (
 )
 from quorate.families.pacemaker.ordering import RISING, Operation, closure, ordering_of
 
+_TIED = "is tied to DRBD, whose device is accessible only where it is promoted"
+
 
 @dataclass(frozen=True)
 class Need:
@@ -52,6 +54,24 @@ class Dependencies:
         """Return the dependencies of the resource's members (rules U2 to U4)."""
         needs = [need for member in resource.members for need in self._declared_needs(member)]
         return [*needs, *self._mirror_needs(resource, needs)]
+
+    def basic_needs_of(self, resource: Resource) -> list[Need]:
+        """Return only what release 0.6.0 inferred, which its traces and certificates still mean."""
+        config, needs = self.config, list[Need]()
+        for user in resource.members:
+            if user.type in {"LVM", "LVM-activate"} and user.target_role != "Stopped":
+                mirrors = {
+                    mirror
+                    for mirror in self._providers.get(DRBD_DEVICE, ())
+                    for c in self._followers.get(config.resource[mirror.primitive].name, ())
+                    if c.score >= INFINITY and user in config.members(c.resource)
+                }
+                needs += (Need(user.name, one, _TIED) for one in self._only(user, mirrors))
+            for need in self._declared_needs(user):
+                provider = config.primitive[need.provider.primitive]
+                is_mount = "Filesystem" in {user.type, provider.type}
+                needs += [need] if is_mount and agent_of(provider).kind != "lock" else []
+        return needs
 
     def unprovided(self, member: Primitive) -> Iterator[Uses]:
         """Yield what the primitive requires, although no enabled resource provides it."""
@@ -85,8 +105,7 @@ class Dependencies:
             for user in self.config.members(name):
                 has_mirror = any(need.user == user.name for need in known)
                 if _may_use_a_disk(user) and not has_mirror:
-                    reason = "is tied to DRBD, whose device is accessible only where it is promoted"
-                    yield Need(user.name, mirror, reason)
+                    yield Need(user.name, mirror, _TIED)
                     break
 
     @cached_property
@@ -166,11 +185,13 @@ class Dependencies:
             links[other].add(one)
         return links
 
-    def demands(self, name: str, *, rising: bool) -> list[tuple[Operation, Operation]]:
+    def demands(
+        self, name: str, needs: Sequence[Need], *, rising: bool
+    ) -> list[tuple[Operation, Operation]]:
         """Return the pairs of operations that must run in order when a resource starts or stops.
-        They come from its dependencies, its mandatory order constraints and its group."""
+        They come from its `needs`, its mandatory order constraints and its group."""
         resource = self.config.resource[name]
-        pairs = [(n.provider, Operation(n.user, "start")) for n in self.needs_of(resource)]
+        pairs = [(n.provider, Operation(n.user, "start")) for n in needs]
         for member, action in product(resource.members, RISING):
             for wait in ordering_of(self.config).waits.get(Operation(member.name, action), ()):
                 is_for_another = wait.first.action in RISING and wait.first.primitive != member.name

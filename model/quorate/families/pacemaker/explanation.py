@@ -253,7 +253,7 @@ def _apart(scenario: Subsystem, rows: Sequence[Row], placed: Placed) -> Told:
     )
     need = next(
         need
-        for need in dependencies_of(config).needs_of(scenario.resource)
+        for need in scenario.needs
         if (Key(need.user), key_of(config, need.provider)) == (user, used)
     )
     role = f"the {promoted_role(config.version)} role of " if used.is_promoted else ""

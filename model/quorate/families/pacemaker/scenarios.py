@@ -91,11 +91,6 @@ class PacemakerScenario(Subsystem, SpecScenario, Restrictable):
     def adders(self) -> bool:
         return spec.MajorityTakeover not in self.problem.specs
 
-    @property
-    def inferred_variables(self) -> Sequence[str]:
-        """A transition has more tasks once the table of agents knows another dependency."""
-        return ("done",) if self.kind in {"start", "stop"} else ()
-
     def fault_actions(self) -> Sequence[FaultAction]:
         if self.kind == "crash":
             hosts = {node: [host] for host, node in self.cut.nodes.items()}

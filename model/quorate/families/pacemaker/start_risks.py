@@ -52,7 +52,7 @@ def starts_after_crash(config: Config, name: str) -> bool:
 
 @lru_cache(maxsize=1024)
 def _missing_orders(config: Config, name: str) -> list[str]:
-    demands = Subsystem(config, "start", name).unmet_demands()
+    demands = Subsystem(config, "start", name).with_all_needs().unmet_demands()
     return [f"{then} may fail, since it does not wait for {first}" for first, then in demands]
 
 
@@ -61,7 +61,7 @@ def _missing_colocations(config: Config, name: str) -> list[tuple[Key, Key]]:
     units = scheduler_of(config).units
     return [
         (user, used)
-        for user, used in Subsystem(config, "beside", name).uses
+        for user, used in Subsystem(config, "beside", name).with_all_needs().uses
         if used not in closure([user], lambda key: units[key].follows)
     ]
 

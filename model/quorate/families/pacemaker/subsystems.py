@@ -4,16 +4,16 @@ Resources are numbered instead of named, so claims that differ only in names sha
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Literal, TypeAlias, assert_never
+from typing import Literal, Self, TypeAlias, assert_never
 
 from quorate.families.kit.scenario import SpecProblem
 from quorate.families.kit.stored import optional
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, add_scores
 from quorate.families.pacemaker.cut import Cut, cut_for
-from quorate.families.pacemaker.dependencies import dependencies_of
+from quorate.families.pacemaker.dependencies import Need, dependencies_of
 from quorate.families.pacemaker.failures import Failures
 from quorate.families.pacemaker.fencing import problems
 from quorate.families.pacemaker.followers import Follower, follower_of
@@ -54,6 +54,17 @@ class Subsystem:
     """The failure domain or link of an outage. Without one, any required site is lost."""
     is_partition: bool = optional(False)
     """Whether the outage is any two-way network partition instead."""
+    has_all_needs: bool = optional(False)
+    """Whether more than the basic needs count. `with_all_needs` sets it where that matters."""
+
+    def with_all_needs(self) -> Self:
+        every = dependencies_of(self.subject).needs_of(self.resource)
+        return self if self.needs == every else replace(self, has_all_needs=True)
+
+    @cached_property
+    def needs(self) -> list[Need]:
+        known = dependencies_of(self.subject)
+        return (known.needs_of if self.has_all_needs else known.basic_needs_of)(self.resource)
 
     @property
     def resource(self) -> Resource:
@@ -73,7 +84,7 @@ class Subsystem:
             return [(rivalry.second, rivalry.first) for rivalry in self.rivalries]
         return [
             (Key(need.user), key_of(config, need.provider))
-            for need in dependencies_of(config).needs_of(self.resource)
+            for need in self.needs
             if config.resource[need.provider.primitive] is not self.resource
         ]
 
@@ -123,7 +134,9 @@ class Subsystem:
     def demands(self) -> list[tuple[Operation, Operation]]:
         if self.kind == "all":
             return []
-        return dependencies_of(self.subject).demands(self.about, rising=self.kind == "start")
+        return dependencies_of(self.subject).demands(
+            self.about, self.needs, rising=self.kind == "start"
+        )
 
     @cached_property
     def tasks(self) -> Mapping[Operation, str]:
