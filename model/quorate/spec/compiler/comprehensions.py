@@ -63,12 +63,16 @@ class Comprehensions(ABC):
         return self.functions.extreme(op, keyed, otherwise, has_key=True)
 
     def _listed(
-        self, node: ast.SetComp | ast.ListComp | ast.GeneratorExp, may_repeat: bool = False
+        self,
+        node: ast.SetComp | ast.ListComp | ast.GeneratorExp,
+        may_repeat: bool = False,
+        *,
+        is_exhausted: bool,
     ) -> Container:
         def item() -> Case:
             return Case((), TRUE, immutable(self.expression(node.elt)))
 
-        return self._comprehension(node.generators, item, may_repeat)
+        return self._comprehension(node.generators, item, may_repeat, is_exhausted=is_exhausted)
 
     def _quantifier(
         self, is_all: bool, element: ast.expr, clauses: list[ast.comprehension]
@@ -120,16 +124,20 @@ class Comprehensions(ABC):
         may_repeat: bool = False,
         stops: bool = False,
         first: Value | None = None,
+        *,
+        is_exhausted: bool = False,
     ) -> Container:
         """The list of the elements. If it `stops`, nothing is evaluated after the first.
-        `first` is the value of the first clause's iterable, if that has been evaluated."""
+        `first` is the value of the first clause's iterable, if that has been evaluated. The
+        comprehension `is_exhausted` if Python is known to evaluate all its elements."""
         execution, frame, ordered = self.execution, self.frame, True
         span: values.Span | None = None
 
         def cases_for(
-            level: int, case: Case, item: Callable[[], Value], reached: Term
+            level: int, case: Case, item: Callable[[], Value], reached: Term, has_order: bool
         ) -> list[Case]:
-            with execution.for_each(case.where(reached)):
+            is_order_free = has_order or is_exhausted
+            with execution.for_each(case.where(reached), has_order_free_errors=is_order_free):
                 self.assign(clauses[level].target, item())
                 return [
                     replace(
@@ -148,6 +156,7 @@ class Comprehensions(ABC):
                 span = iteration.span._replace(has_gaps=True) if clauses[0].ifs else iteration.span
             cases: list[Case] = []
             guards = len(execution.guards)
+            has_order = iteration.ordered or iteration.span is not None
             for case in iteration.cases:
                 reached = not_(_has_any(cases)) if stops and iteration.ordered else TRUE
                 if execution.simplified(and_(case.condition, reached)) is FALSE:
@@ -156,10 +165,10 @@ class Comprehensions(ABC):
                 if stops and iteration.span:
                     # An item after the deciding one raises no error.
                     with execution.trial():
-                        decides = cases_for(level, replace(case, variables=()), item, TRUE)
+                        one_item = replace(case, variables=())
+                        decides = cases_for(level, one_item, item, TRUE, has_order)
                     reached = logic.never_before(case.variables[0], _has_any(decides))
-                cases += cases_for(level, case, item, reached)
-            has_order = iteration.ordered or iteration.span
+                cases += cases_for(level, case, item, reached, has_order)
             if stops and not has_order and execution.guards[guards:]:
                 self.library.allow_early_exit(guards, _has_any(cases))
             return [case for case in cases if case.condition is not FALSE]

@@ -150,6 +150,12 @@ class Execution:
         self.choices = 0
         self.picks: list[fo.Symbol] = []
         """The hidden inputs that decide the results of `q.choose`."""
+        self.is_order_free = True
+        """Whether CPython has the same result in every order of its sets and dicts.
+
+        The formulas cover all orders, so only a hidden input or an error within a loop can stand
+        for a difference between two orders. Both count as one unless their construct is marked.
+        """
         self._loop_variables: Variables = ()
         self._replaced: list[tuple[Write, Value]] = []
         self._moves: dict[Root, list[_Move]] = {}
@@ -181,9 +187,17 @@ class Execution:
         self, arguments: Sequence[fo.Domain], domain: fo.Domain
     ) -> Callable[..., Term]:
         """Add a hidden input. Inside unordered loops, it has a value for each iteration."""
+        self.is_order_free = False
         keys = (*(variable.domain for variable in self._loop_variables), *arguments)
         self.picks.append(fo.Symbol(f"{self.method}.pick {len(self.picks) + 1}", keys, domain))
         return partial(self.picks[-1], *self._loop_variables)
+
+    @contextmanager
+    def order_free_inputs(self) -> Iterator[None]:
+        """Mark the hidden inputs of a block as unrelated to the order of a set."""
+        was_order_free = self.is_order_free
+        yield
+        self.is_order_free = was_order_free
 
     def without_gaps(self, items: Container) -> ListValue:
         """Give positions to the items of a filtered list.
@@ -195,9 +209,10 @@ class Execution:
             raise Refusal(_NO_POSITIONS)
         case = items.cases[0].substituted({})
         (old,), new, later = case.variables, fo.fresh(fo.POSITIONS), fo.fresh(fo.POSITIONS)
-        length = self.new_pick(fo.POSITIONS)
-        origin = self._hidden_function([fo.POSITIONS], old.domain)
-        rank = self._hidden_function([old.domain], fo.POSITIONS)
+        with self.order_free_inputs():
+            length = self.new_pick(fo.POSITIONS)
+            origin = self._hidden_function([fo.POSITIONS], old.domain)
+            rank = self._hidden_function([old.domain], fo.POSITIONS)
         kept = case.substituted({old: origin(new)})
         has_origin = and_(kept.condition, fo.equal(rank(origin(new)), new))
         has_rank = and_(fo.less(rank(old), length), fo.equal(origin(rank(old)), old))
@@ -281,19 +296,26 @@ class Execution:
         return self.branch(condition, lambda: use(option), lambda: self._use_options(rest, use))
 
     @contextmanager
-    def for_each(self, case: Case, *, is_ascending: bool = False) -> Iterator[None]:
+    def for_each(
+        self, case: Case, *, is_ascending: bool = False, has_order_free_errors: bool = False
+    ) -> Iterator[None]:
         """Runs the block once, for any item of the case. Its guards and errors are then about all
         items. Its changes are undone, but stay in the log. If the case's one variable
-        `is_ascending`, a `require` that fails for one item hides the errors of the later ones."""
+        `is_ascending`, a `require` that fails for one item hides the errors of the later ones.
+
+        The block `has_order_free_errors` if Python runs it in a fixed order, or for every item.
+        """
         saved = self.store, self.path, self.facts, self._replaced, self._outside_loop
         guards, errors = len(self.guards), len(self.errors)
         self.store, self._replaced = dict(self.store), [*self._replaced]
         self._outside_loop = frozenset(self.store)
         self.assume(case.condition)
-        outer, requires = self._loop_variables, self.requires
+        outer, requires, picks = self._loop_variables, self.requires, len(self.picks)
         self._loop_variables += case.variables
         yield
         self._loop_variables = outer
+        if self.picks[picks:] or (self.errors[errors:] and not has_order_free_errors):
+            self.is_order_free = False
         if is_ascending and self.requires > requires:
             reached = logic.never_before(case.variables[0], not_(and_(*self.guards[guards:])))
             self.errors[errors:] = [and_(reached, error) for error in self.errors[errors:]]

@@ -201,11 +201,10 @@ class Expressions(Comprehensions):
                 pairs = (self._pair(k, v) for k, v in zip(keys, items, strict=True) if k)
                 return values.container(dict, pairs)
             case ast.SetComp():
-                return replace(
-                    self._listed(node, may_repeat=True), cls=set, ordered=False, span=None
-                )
+                members = self._listed(node, may_repeat=True, is_exhausted=True)
+                return replace(members, cls=set, ordered=False, span=None)
             case ast.ListComp():
-                return self.library.new_list(self._listed(node))
+                return self.library.new_list(self._listed(node, is_exhausted=True))
             case ast.GeneratorExp():
                 raise Refusal(
                     "a generator is evaluated lazily; pass it to a built-in function, or write "
@@ -213,7 +212,7 @@ class Expressions(Comprehensions):
                 )
             case ast.DictComp(key, item, clauses):
                 return self.library.dictionary(
-                    self._comprehension(clauses, lambda: self._pair(key, item))
+                    self._comprehension(clauses, lambda: self._pair(key, item), is_exhausted=True)
                 )
         what, remedy = REFUSED_EXPRESSIONS.get(
             type(node), ("this expression", "see docs/protocols/proofs.md")
@@ -566,7 +565,8 @@ class Expressions(Comprehensions):
             raise Refusal("a generator is evaluated lazily; write [...] around it")
         logged = len(self.execution.log)
         guards = len(self.execution.guards)
-        items = self._listed(node, may_repeat=function in functions.IGNORE_REPEATS)
+        may_repeat = function in functions.IGNORE_REPEATS
+        items = self._listed(node, may_repeat, is_exhausted=function in functions.EXHAUST)
         if any(getattr(m, "function", "") in _STOP_EARLY for _, m in values.branches(callee)):
             self.library.allow_early_exit(guards, TRUE)
         read = {a.root for a in self.execution.log[logged:] if isinstance(a, Read)}

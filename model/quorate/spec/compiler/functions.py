@@ -251,6 +251,12 @@ class Functions:
         what is returned."""
         if has_key and not items.ordered and _may_tie(items):
             raise Refusal("the order of a set would break ties; add the item to the key")
+        pairs = itertools.combinations((case.item for case in items.cases), 2)
+        if not (items.ordered or all(itertools.starmap(self._have_total_order, pairs))):
+            raise Refusal(
+                "these items have no total order, so the order of a set would decide; compare "
+                "numbers, or tuples without sets and None"
+            )
         operator = ast.Lt() if op is Op.MIN else ast.Gt()
         found, best = FALSE, typing.cast(Value, values.NOTHING)
         result = best
@@ -270,6 +276,15 @@ class Functions:
         if default is None:
             self.execution.fail(not_(self.constants.folded(found)))
         return values.merge(found, result if has_key else best, default or values.NOTHING)
+
+    def _have_total_order(self, first: Value, second: Value) -> bool:
+        """Sets may be incomparable, and tuples raise an error only in some of their comparisons."""
+        parts = (*values.parts(first), *values.parts(second))
+        if any(is_a(part, *values.SETS) for part in parts):
+            return False
+        if not any(isinstance(part, Product) for part in parts):
+            return True
+        return self.execution.simplified(values.less(first, second)[1]) is FALSE
 
     def _only(self, case: Case, value: Value) -> Value:
         """A value that is the same for all items of the case, without its variables."""
@@ -409,6 +424,11 @@ class Functions:
     def _cast(self, _: Value, value: Value, /) -> Value:
         return value
 
+    def _users_choice(self, collection: Value, /) -> Value:
+        """Compile `q.choose`, for which CPython tries every item too."""
+        with self.execution.order_free_inputs():
+            return self._choose(collection)
+
     def _choose(self, collection: Value, /) -> Value:
         """Let hidden inputs select one case of the collection and the values of its variables."""
         execution = self.execution
@@ -523,7 +543,7 @@ _FUNCTIONS: Mapping[Any, Callable[..., Value]] = {
     itertools.combinations: Functions._combinations,
     itertools.pairwise: Functions._pairwise,
     dataclasses.replace: Functions._replace,
-    choices.choose: Functions._choose,
+    choices.choose: Functions._users_choice,
     network.is_message_type: Functions._is_message_type,
     language.majority: Functions._majority,
     typing.assert_never: Functions._assert_never,
@@ -533,6 +553,8 @@ _FUNCTIONS: Mapping[Any, Callable[..., Value]] = {
 
 _LARGEST_COMBINATION = 4
 IGNORE_REPEATS = (all, any, set, frozenset, min, max)
+EXHAUST = (sum, min, max, set, frozenset, sorted, list, tuple)
+"""These functions take every item of a generator."""
 
 
 _CHOOSE = "pick the item with q.choose, or make it a parameter of the action"

@@ -116,7 +116,7 @@ class Lists:
     def _existing(self, sequence: ListValue, index: Term) -> Term:
         """The position from the front. Python raises IndexError if there is no item."""
         position = self._if_less(index, ZERO, fo.add(index, sequence.length), index)
-        self.execution.fail(or_(fo.less(position, ZERO), not_(fo.less(position, sequence.length))))
+        self.execution.fail(or_(fo.less(position, ZERO), not_(fo.less(index, sequence.length))))
         return position
 
     def _clamped(self, sequence: ListValue, index: Term) -> Term:

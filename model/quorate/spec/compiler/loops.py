@@ -162,8 +162,9 @@ class UnorderedLoop:
         accesses: Accesses = []
         guards: list[Term] = []
         logged, guarded = len(execution.log), len(execution.guards)
+        has_order = self.span is not None
         for case in self.cases:
-            with execution.for_each(case, is_ascending=bool(self.span)):
+            with execution.for_each(case, is_ascending=has_order, has_order_free_errors=has_order):
                 execution.store |= dict.fromkeys(self.assigned, FromAnyIteration(self.node))
                 body(case)
             accesses += [(case, a) for a in execution.log[logged:] if a.root in execution.store]

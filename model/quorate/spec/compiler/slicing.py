@@ -48,6 +48,17 @@ class Slice:
         return not self.omissions.causes
 
     @property
+    def order_free(self) -> frozenset[str]:
+        """The methods that were compiled in full, and that no order of a set can affect."""
+        omissions = self.omissions
+
+        def is_complete(name: str) -> bool:
+            within = omissions.within[name]
+            return not (within.code or within.variables or name in self.spec.uncompiled)
+
+        return frozenset(filter(is_complete, self.spec.order_free))
+
+    @property
     def may_fail(self) -> NotCompiled | None:
         """The reason why a step or a safety property may raise an error that the slice lacks."""
         names = (m.name for m in self.spec.instance.methods if m.role not in OPTIONAL)
@@ -272,6 +283,7 @@ class _Slicer(Statements):
 
     def call(self, function: Any, arguments: Sequence[Value], named: Mapping[str, Value]) -> Value:
         if function in HISTORY_METHODS:
+            self.execution.is_order_free = False
             self.omissions.may_fail = self.omissions.may_fail or self.omissions.attributes[HISTORY]
             return NONE
         return super().call(function, arguments, named)
@@ -294,6 +306,7 @@ class _Slicer(Statements):
     def _append(self, name: str, item: ast.expr) -> None:
         """Appending an item of the right type cannot fail, so a log does not cost `no-errors`."""
         execution, cause = self.execution, self.omissions.attributes[name]
+        execution.is_order_free = False
         logged, choices = len(execution.log), execution.choices
         value = self.expression(item)
         # An item that varies could make the compiler refuse the whole loop around it.

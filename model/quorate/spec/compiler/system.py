@@ -144,6 +144,11 @@ class CompiledSpec:
         return self._compiler.uncompiled
 
     @property
+    def order_free(self) -> list[str]:
+        """The methods whose compiled code has the same result in every order of sets and dicts."""
+        return [name for name, is_order_free in self._compiler.order_free.items() if is_order_free]
+
+    @property
     def has_suspected_errors(self) -> bool:
         """Whether a step may be missing because of an error that an early exit can skip."""
         return self._compiler.constants.has_suspected_errors
@@ -326,6 +331,7 @@ class Compiler:
         self.partial: set[str] = set()
         self.unrolled: set[ast.For] = set()
         self.choosing: set[str] = set()
+        self.order_free: dict[str, bool] = {}
         self.spelt: dict[tuple[Domain, Scalar], str] = {}
         """The Python for each label, unless its type has only strings."""
         self.constants = Constants(instance, strings, is_extended=self.is_extended)
@@ -518,6 +524,8 @@ class Compiler:
                 result = statements.call(method.function, [spec, *after], arguments)
             self._add_requirements(method, statements.requirements.items())
             self.paths[method.name] = execution.paths
+            is_order_free = execution.is_order_free and not (method.is_process or method.label)
+            self.order_free[method.name] = is_order_free and self.order_free.get(method.name, True)
             if execution.choices:
                 self.choosing.add(method.name)
             if execution.may_change_state:
