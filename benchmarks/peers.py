@@ -149,9 +149,14 @@ def simulation(bench: Bench) -> Iterator[str]:
         yield from _mean(own, f"ratios to {name}")
 
 
-def membership(bench: Bench) -> Iterator[str]:
-    yield _head(*_COST)
-    yield _row(*bench.check(OWN_SPECS / "raft_membership.py", {}).cells)
+def bugs(bench: Bench) -> Iterator[str]:
+    yield _head("spec", *_COST)
+    for name, *options in (
+        ("raft_membership",),
+        ("empty_heartbeat", "--const=bug=True"),
+        ("lease_transfer", "--const=bug=True"),
+    ):
+        yield _row(name, *bench.check_at_defaults(OWN_SPECS / f"{name}.py", *options).cells)
 
 
 def memory(bench: Bench) -> Iterator[str]:
@@ -299,7 +304,7 @@ PARTS: Mapping[str, tuple[Callable[[Bench], Iterator[str]], str]] = {
     "classics": (classics, "TLC"),
     "simulation": (simulation, ""),
     "misses": (misses, ""),
-    "membership": (membership, ""),
+    "bugs": (bugs, ""),
     "memory": (memory, ""),
     "examples": (examples, ""),
     "unbounded": (unbounded, ""),
@@ -338,7 +343,7 @@ def main() -> None:
         if peer in missing():
             print(f"{missing()[peer]}\n")
             continue
-        is_long = part in (protocols, classics, simulation, membership, memory)
+        is_long = part in (protocols, classics, simulation, bugs, memory)
         text, limit = "", options.limit * (_LONG if is_long else 1)
         with tempfile.TemporaryDirectory() as folder:
             for line in part(Bench(Path(folder), limit)):

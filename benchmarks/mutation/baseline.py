@@ -14,7 +14,7 @@ from benchmarks.mutation.targets import Target, targets
 from benchmarks.mutation.vocabulary import vocabulary
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.deciding.checker import Checker
-from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.strategies import FIND_OUT, PROVE, REACH, REFUTE, decide
 from quorate.engines.induction import inductive
 from quorate.evidence.obligation import Discharged
@@ -90,7 +90,7 @@ class Baseline:
         checker = Checker(self.system, clock.remaining, discharged=self.discharged)
         results = []
         for claim in self.target.claims:
-            clock.restart()
+            clock.begin(1)
             results.append(replace(self._expected(checker, claim), seconds=clock.elapsed()))
         return results
 

@@ -13,7 +13,7 @@ from benchmarks.mutation.vocabulary import vocabulary
 from quorate.checker.claim import Claim
 from quorate.checker.claim_files import load_claims
 from quorate.checker.deciding.checker import Checker
-from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.strategies import REFUTE, decide
 from quorate.checker.model import Mutant as BrokenRule
 from quorate.families.windows.groups.model import Groups

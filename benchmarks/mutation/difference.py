@@ -7,7 +7,7 @@ import z3
 
 from benchmarks.mutation.limits import MAX_DEPTH, QUERY_SECONDS
 from benchmarks.mutation.runs import shows
-from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc
 from quorate.system import Action, EachStep, Formula, Lemma, Refuted, System, Term, Trace, Variable

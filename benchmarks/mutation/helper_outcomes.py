@@ -17,7 +17,7 @@ from benchmarks.mutation.runs import has_no_run
 from benchmarks.mutation.targets import targets
 from quorate.checker.claim import Expectation
 from quorate.checker.deciding.checker import Checker
-from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.strategies import REACH, decide
 from quorate.evidence.certificates.systems import Obligations
 from quorate.system import Formula, System
@@ -96,7 +96,7 @@ def on_target(helper: Helper, baseline: Baseline) -> Outcome:
     clock = Clock(QUERY_SECONDS)
     checker = Checker(system, clock.remaining, discharged=baseline.discharged)
     for claim, cover in covers:
-        clock.restart()
+        clock.begin(1)
         if has_no_run(
             decide(checker, cover.never, claim.depth_bound, claim.path, strategy=REACH), clock
         ):

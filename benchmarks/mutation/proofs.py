@@ -16,7 +16,7 @@ from benchmarks.mutation.limits import MAX_DEPTH, PROOF_SECONDS, QUERY_SECONDS, 
 from benchmarks.mutation.mutants import Mutant
 from benchmarks.mutation.runs import broken_run
 from quorate.checker.deciding.checker import Checker
-from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.deciding.strategies import decide
 from quorate.errors import EvidenceError

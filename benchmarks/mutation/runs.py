@@ -6,7 +6,7 @@ from benchmarks.mutation.baseline import Baseline, Expected
 from benchmarks.mutation.limits import QUERY_SECONDS, SEARCH_SECONDS
 from benchmarks.mutation.mutants import Mutant
 from quorate.checker.deciding.checker import Checker
-from quorate.checker.deciding.deciders import Clock
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.portfolio import searched
 from quorate.checker.deciding.strategies import REACH, REFUTE, decide
 from quorate.engines import bmc
@@ -52,7 +52,7 @@ def missed(baseline: Baseline, mutant: Mutant) -> str:
         set[str](),
     )
     for expected in baseline.expected:
-        clock.restart()
+        clock.begin(1)
         claim = expected.claim
         if expected.refutation is not None and takes(expected.refutation, mutant.action):
             shown = shows(mutant.system, expected.refutation, expected.property)

@@ -92,14 +92,12 @@ def shown(result, file):
     return quorate("show", line, "--claims", file)
 
 
-def test_ordinary_python_is_searched_and_one_line_says_why(run):
+def test_ordinary_python_is_searched(run):
     result = run(QUEUE, "--size", "Node=2")
-    assert lines(result)[1:5] == [
+    assert lines(result)[1:4] == [
         "is-short PROVED for 2 Node; other sizes were not checked",
         "no-errors PROVED for 2 Node; other sizes were not checked",
         "Searched all 9 states for 2 Node.",
-        "Checked as plain Python. A proof for any size needs a change: spec.py:18:24: join "
-        "(affects names): an f-string is not compiled; use a Literal, an Enum or a tuple.",
     ]
     assert result.returncode == 0
 

@@ -252,3 +252,13 @@ def test_a_refusal_that_only_a_walk_reaches_is_the_reason_for_unknown():
     shares = action("q.require(self.x > 20)\nself.logs[n] = self.logs[m]", "shares")
     verdict = walked(instance(NOISE, CLIMB, shares), "no-errors").verdict("no-errors")
     assert "store a copy" in verdict.reason
+
+
+@pytest.mark.parametrize("debugging", ["", "\nprint(end='')"], ids=["cached", "plain"])
+def test_a_walk_takes_back_a_step_that_violates_a_constraint(debugging):
+    climb = action(f"self.x += 1{debugging}", "climb", "")
+    quiet = action("return not self.line", "quiet", "", "q.constraint")
+    assert simulated(NOISE, climb, quiet, LOW, runs=5, steps=40).violated == "low"
+    stuck = simulated(NOISE, action(f"q.require(self.x > 0){debugging}"), quiet, runs=5)
+    assert stuck.to_json()["cut_runs"] == 5
+    assert "5 runs ended early, because no further step was found within" in summary(stuck)

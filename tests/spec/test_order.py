@@ -10,6 +10,7 @@ import pytest
 from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
+from quorate.spec.compiler.slicing import compile_slice
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter
 from quorate.spec.network import may_count_copies
@@ -265,6 +266,12 @@ def in_each_kind(bodies):
 @in_each_kind(PICKS)
 def test_a_pick_is_refused(write, body, kind):
     assert_refused(write(body, kind=kind))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("body", one_in(4, PICKS))
+def test_the_compiler_does_not_call_a_pick_order_free(write, body):
+    assert "go" not in compile_slice(instance_of(write(body), None, None, None)).order_free
 
 
 @pytest.mark.slow

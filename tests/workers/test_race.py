@@ -17,6 +17,7 @@ from quorate.checker.deciding.portfolio import Engines, Unbounded
 from quorate.checker.deciding.strategies import decide
 from quorate.engines import ic3
 from quorate.system import HoldsTo, Proved, Unknown
+from quorate.system.cpu_time import countdown
 from quorate.workers.pool import map_unordered
 from quorate.workers.race import race
 from tests.engines.lock_server import lock_server
@@ -52,6 +53,11 @@ def starts_a_program(report, *_):
     Path(f"{report}.new").write_text(f"{os.getpid()} {program.pid}")
     Path(f"{report}.new").rename(report)
     program.wait()
+
+
+def spins(*_):
+    while True:
+        pass
 
 
 def raced(engines, remaining=minute, megabytes=2_000):
@@ -103,6 +109,13 @@ def test_an_engine_and_its_programs_end_when_the_time_is_up(tmp_path):
     verdicts = raced({"slow": partial(starts_a_program, report)}, lambda: 1 - report.exists())
     assert verdicts == [Unknown("slow timed out", "slow")]
     assert_gone(report)
+
+
+def test_the_engines_share_one_limit_and_their_time_is_charged():
+    remaining = countdown(3)
+    verdicts = raced({"one": spins, "two": spins}, remaining)
+    assert {verdict.reason for verdict in verdicts} == {"one timed out", "two timed out"}
+    assert -2 < remaining() <= 0
 
 
 def test_an_engine_and_its_programs_end_when_the_checker_is_killed(tmp_path):

@@ -24,6 +24,13 @@ class Progress:
     started: float = field(default_factory=monotonic)
     engines: Sequence[str] = ()
     _work: str = field(default="", init=False, repr=False)
+    _failure: str = field(default="", init=False, repr=False)
+
+    def refuted(self, query: Query) -> None:
+        """Name the first failure at once, and in each later line."""
+        if not self._failure:
+            self._failure = f"{escaped(query.claim.name)} is REFUTED; "
+            self.waiting(())
 
     def running(self, engines: Sequence[str]) -> None:
         """Records the engines that work on the first query of the next `waiting` call."""
@@ -37,7 +44,7 @@ class Progress:
             more = f" and {len(queries) - 1} more" if len(queries) > 1 else ""
             count = f"{self.done} of {self.total} {self.unit}"
             label = f"{self._work}: " if self._work else ""
-            self.show(f"{label}{count}, {seconds:.0f} s, waiting for {first}{more}")
+            self.show(f"{self._failure}{label}{count}, {seconds:.0f} s, waiting for {first}{more}")
 
     @contextmanager
     def doing(self, work: str = "") -> Iterator[None]:

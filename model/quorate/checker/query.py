@@ -45,6 +45,10 @@ class Query:
     mutant: Mutant | None = None
     disagreement: str = field(default="", compare=False, kw_only=True)
     """How the compiled spec is already known to differ from CPython, if it is."""
+    share: float = field(default=1.0, compare=False, kw_only=True)
+    """The part of the time limit for this query. The sizes of a spec's property share one limit."""
+    follows_failure: bool = field(default=False, compare=False, kw_only=True)
+    """Whether another property of the same spec is already known to fail."""
 
     @property
     def expectation(self) -> Expectation:
@@ -184,6 +188,8 @@ class ProofFound:
     """The constraints, default capacity and list lengths beyond which nothing was proved."""
     counterexamples: Mapping[str, Refuted] = field(default_factory=dict, compare=False, repr=False)
     """The violations that a search for errors has seen on its way, by the name of the claim."""
+    relies_on_compiler: bool = True
+    """This is false only for a search that has checked the spec's use of order by itself."""
 
 
 @dataclass(frozen=True)
@@ -197,6 +203,17 @@ class SizesSearched(Unknown):
     sorts: tuple[str, ...]
     complete_to: int
     brief: tuple[int, ...]
+
+
+@dataclass(frozen=True)
+class LeftUndecided(Unknown):
+    """The answer for a property of a spec that got little time, because another one fails."""
+
+    reason: str = (
+        "left undecided, because another property fails; fix that failure first, or select this "
+        "property with --property"
+    )
+    engine: str = "portfolio"
 
 
 @dataclass(frozen=True)

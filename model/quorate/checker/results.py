@@ -176,6 +176,8 @@ class Result:
     lists_all_faults: bool = False
     disagreement: str = ""
     """How the compiled form of the claim's spec differs from CPython, if it does."""
+    cpu_seconds: float = 0.0
+    """The part of its property's time limit that the query has used."""
 
     @property
     def claim(self) -> Claim:

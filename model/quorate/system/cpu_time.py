@@ -4,8 +4,8 @@ import os
 import sys
 import threading
 import time
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from functools import partial
 from typing import Any
 
@@ -15,10 +15,36 @@ _TICK = 0.02
 """Seconds between two looks at the checks that run."""
 
 
+class _Meter:
+    """The CPU seconds that count towards the limits of this process."""
+
+    def __init__(self) -> None:
+        self._correction = 0.0
+
+    def seconds(self) -> float:
+        return time.process_time() + self._correction
+
+    def charge(self, seconds: float) -> None:
+        """Add the CPU time of another process that has worked for this one."""
+        self._correction += seconds
+
+    @contextmanager
+    def refunding(self) -> Iterator[None]:
+        """Give the time of a block back when it ends."""
+        before = self.seconds()
+        try:
+            yield
+        finally:
+            self._correction -= self.seconds() - before
+
+
+METER = _Meter()
+
+
 def countdown(seconds: float) -> Callable[[], float]:
     """Gives what this process has left of so many CPU seconds."""
-    until = time.process_time() + seconds
-    return lambda: until - time.process_time()
+    until = METER.seconds() + seconds
+    return lambda: until - METER.seconds()
 
 
 class _Watcher:

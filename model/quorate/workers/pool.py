@@ -119,8 +119,9 @@ class Pool(Generic[_Task, _Message]):
 
     Each worker calls `setup` once to get its handler. It is pickled, except for a newly forked
     worker, which calls `forked_setup` instead if there is one. A worker is killed if it sends
-    nothing for `seconds`, unless it is still working and has had less CPU time than that. It goes
-    on with the first task that is `related` to its last one, or else with the first of all.
+    nothing for `seconds` and their `allowance`, unless it is still working and has had less CPU
+    time than that. It goes on with the first task that is `related` to its last one, or else
+    with the first of all.
     """
 
     def __init__(
@@ -132,6 +133,7 @@ class Pool(Generic[_Task, _Message]):
         related: Callable[[_Task, _Task], bool] = lambda _last, _next: True,
         *,
         forked_setup: Callable[[], Handler[_Task, _Message]] | None = None,
+        allowance: float = 0.0,
     ) -> None:
         self.waiting = deque(tasks)
         self._related = related
@@ -139,6 +141,7 @@ class Pool(Generic[_Task, _Message]):
         self._forked_setup = forked_setup or setup
         self._size = at_once(processes)
         self._seconds = seconds
+        self._patience = seconds + allowance + GRACE
         self._workers: list[_Worker[_Task]] = []
 
     def __enter__(self) -> Self:
@@ -221,7 +224,7 @@ class Pool(Generic[_Task, _Message]):
     def _deadline(self, worker: _Worker[_Task]) -> float:
         if worker.last_look:
             return worker.last_look[0] + TICK
-        return worker.heard_at + (self._seconds + GRACE if worker.is_ready else START)
+        return worker.heard_at + (self._patience if worker.is_ready else START)
 
     def _is_overdue(self, worker: _Worker[_Task]) -> bool:
         """The engines that a worker has started are its own to limit."""
@@ -232,7 +235,7 @@ class Pool(Generic[_Task, _Message]):
         total, before = cpu_seconds(pid, with_descendants=True), worker.last_look
         worker.last_look = monotonic(), total
         is_asleep = before is not None and before[1] == total
-        return not worker.is_ready or used >= self._seconds + GRACE or is_asleep
+        return not worker.is_ready or used >= self._patience or is_asleep
 
     def _receive(self, worker: _Worker[_Task]) -> Iterator[tuple[_Task, _Message | NoResult]]:
         try:

@@ -7,7 +7,6 @@ also happens if the process that started it is killed.
 
 import contextlib
 import logging
-import math
 import os
 import pickle
 import queue
@@ -26,6 +25,7 @@ import psutil
 
 from quorate.engines.contract import Remaining, Searcher
 from quorate.system import Always, Lemma, Proved, System, Unknown, Verdict
+from quorate.system.cpu_time import METER
 from quorate.system.serialization import (
     lemmas_data,
     lemmas_of,
@@ -78,27 +78,27 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
     if not engines or remaining_seconds() <= 0:
         return
     data = system_data(replace(system, lemmas=())), property_data(claim), lemmas_data(known)
-    # The engines share the CPU time of all cores, and one that ends leaves its rest to the others.
-    seconds, cores = remaining_seconds(), os.cpu_count() or 1
-    shared = _SHARE * seconds * cores if cores < len(engines) else math.inf
+    # The engines share the time, and one that ends leaves its rest to the others.
+    seconds = remaining_seconds()
     answers = queue.SimpleQueue[tuple[str, bytes]]()
     running: dict[str, _Process] = {}
+    started: dict[str, _Process] = {}
     try:
         for name, engine in engines.items():
             task = pickle.dumps(
                 (name, engine, data, system.symmetries, depth_bound, _SHARE * seconds)
             )
             try:
-                running[name] = _Process(name, task, answers)
+                running[name] = started[name] = _Process(name, task, answers)
             except OSError as error:
                 yield Unknown(f"no process could be started for {name}: {error.strerror}", name)
         LOG.info("%s: started %s", claim.name, ", ".join(running))
         announce(*running)
-        measured, started = time.monotonic(), dict(running)
+        measured = time.monotonic()
         while running and remaining_seconds() > 0:
-            if time.monotonic() > measured + min(_USAGE_TICK, shared / len(engines) / 10):
+            if time.monotonic() > measured + min(_USAGE_TICK, seconds / len(engines) / 10):
                 spent = sum(process.cpu for name, process in started.items() if name not in running)
-                allowed = min(seconds, (shared - spent) / len(running))
+                allowed = (seconds - spent) / len(running)
                 for name in [*running]:
                     if reason := running[name].exceeded(allowed, megabytes):
                         running.pop(name).end()
@@ -119,6 +119,7 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
     finally:
         for process in running.values():
             process.end()
+        METER.charge(sum(process.cpu for process in started.values()))
 
 
 def _verdict(name: str, answer: bytes, system: System, known: Sequence[Lemma]) -> Verdict:
@@ -183,6 +184,7 @@ class _Process:
             return 0.0
 
     def end(self) -> None:
+        self.cpu = max(self.cpu, cpu_seconds(self._process.pid, with_descendants=True))
         _kill(tree_of(self._process.pid))
         self._thread.join()
         with contextlib.suppress(OSError):

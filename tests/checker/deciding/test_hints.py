@@ -10,10 +10,11 @@ import pytest
 from quorate.analysis.recheck import recheck
 from quorate.analysis.verify import verify
 from quorate.checker.claim_files import load_claims, queries_of
+from quorate.checker.deciding import deciders
 from quorate.checker.deciding.any_size import AnySizeProver
 from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.completion import complete_results
-from quorate.checker.deciding.deciders import Clock
 from quorate.checker.specs.explicit_batch import CHECKING
 from quorate.checker.specs.python_checker import PythonChecker
 from quorate.errors import EvidenceError
@@ -164,17 +165,17 @@ def test_a_proved_spec_is_searched_only_briefly_until_its_hint_fails(tmp_path, m
     assert run(rare_bug, "third.py")[0] == "refuted"
 
 
-def test_a_hint_that_times_out_leaves_the_search_its_full_time(monkeypatch):
-    now, renewals = [0.0], []
+def test_a_hint_that_times_out_leaves_the_search_half_the_time(monkeypatch):
+    now = [0.0]
     monkeypatch.setattr(time, "process_time", lambda: now[0])
-    clock = Clock(10, started_on_cpu=0, begins=lambda: renewals.append(now[0]))
+    clock = Clock(10)
 
     def slow():
         now[0] += clock.remaining()
         raise EvidenceError("timed out")
 
-    assert clock.tried(slow) is None
-    assert (clock.remaining(), renewals) == (10, [5])
+    assert deciders._tried(clock, slow) is None
+    assert clock.remaining() == pytest.approx(5)
 
 
 def test_a_bug_in_the_check_of_a_hint_is_reported(decide, monkeypatch):

@@ -10,6 +10,7 @@ from time import monotonic
 import pytest
 
 from quorate.checker.claim_files import ClaimFiles
+from quorate.checker.deciding.clock import ALLOWANCE
 from quorate.checker.model import Mutant
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import QueryKind
@@ -82,7 +83,7 @@ def test_a_claim_that_is_not_answered_in_its_time_costs_no_other_claim(tmp_path:
     file = claim_file(tmp_path, "named('bad', hangs), SOUND")
     answers = claims(found(file, seconds=2.0))
     assert why(answers["bad"]) == "timed out after 2 seconds; raise --timeout to allow more time"
-    assert answers["bad"].seconds == pytest.approx(4.0, abs=1.5)
+    assert answers["bad"].seconds == pytest.approx(4.0 + ALLOWANCE, abs=1.5)
     assert answers["one-client-writes"].as_expected
 
 

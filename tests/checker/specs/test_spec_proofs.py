@@ -4,6 +4,7 @@ import pytest
 
 import quorate
 from quorate.checker.claim_files import load_claims
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.specs.explicit_batch import ExplicitBatch
@@ -190,7 +191,7 @@ def test_other_engines_follow_one_short_symbolic_turn(tmp_path, guard, size, eng
         return Result(query, Unknown("timed out", "ic3"), seconds, {})
 
     batch = ExplicitBatch.of(
-        query.model(), [query], 60, lambda: None, TranslationCheck(lambda: None), certify=False
+        query.model(), [query], Clock(60), TranslationCheck(lambda: None), certify=False
     )
     result = batch.decide(query, symbolic)
     assert (result.verdict, result.answer.engine) == ("proved", engine)

@@ -62,6 +62,8 @@ def _draft(grammar, features, sizes):
         ]
     if "extended" in features:
         forms += ["<grow>", pick("<do>", "<loop>")]
+    if "orders" in features:
+        forms += ["<ordered>"]
     if "derived" in features:
         forms += ["<derive>", "<derive>"]
     if "processes" in features:
@@ -175,6 +177,16 @@ def extended_steps(draw, feature):
     """A spec for comparing single steps, which needs no solver and no true property."""
     grammar = _grammar(draw, [feature])
     draft = _draft(grammar, [feature], "2")
+    draft.add("always", "holds", grammar.expand("return <bool>"))
+    return draft.source()
+
+
+@st.composite
+def searched(draw):
+    """A spec for comparing two searches, which needs no true property."""
+    features = ["extended", *draw(st.sampled_from([["orders"], ["orders"], ["network"], []]))]
+    grammar = _grammar(draw, features)
+    draft = _draft(grammar, features, grammar.pick("2", "3"))
     draft.add("always", "holds", grammar.expand("return <bool>"))
     return draft.source()
 

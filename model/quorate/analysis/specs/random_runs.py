@@ -10,7 +10,7 @@ from typing import Any, TypeAlias
 
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.calls import TooManySteps
-from quorate.engines.spec_search.walks import Walk, Walks
+from quorate.engines.spec_search.walks import RETRIES, Walk, Walks
 from quorate.errors import InputError
 from quorate.evidence.spec_replay import is_deadlock
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, SAFETY, Debugger, Violation, states_of
@@ -46,6 +46,8 @@ class RandomRun:
     shown: Collection[str]
     outcome: Callable[[], _Outcome]
     fails: bool
+    is_cut: bool = False
+    """Whether the run has ended early, because its steps kept violating a constraint."""
 
 
 def sometimes_of(instance: SpecInstance) -> list[Method]:
@@ -138,7 +140,9 @@ class RandomRuns:
                     if failure := min(wanted & walk.shown, default=""):
                         shortened = walks.shortened(walk, failure)
                         outcome = partial(_replayed_failure, instance, shortened, failure)
-                    batch.append(RandomRun(actions, walk.shown, outcome, bool(failure)))
+                    batch.append(
+                        RandomRun(actions, walk.shown, outcome, bool(failure), walk.is_cut)
+                    )
             yield from batch
 
 
@@ -213,17 +217,23 @@ def _plain_run(model: PythonModel, sampler: Sampler, length: int, order: _Order)
     counter = replace(sampler, random=Random(0))
     steps: list[SpecStep] = []
     violation = sampler.unsafe([state]) or _note_sometimes(counter, state, shown)
-    while not violation and len(steps) < length and sampler.is_within_constraints(state):
+    retries, is_within = RETRIES * length, sampler.is_within_constraints(state)
+    while not violation and len(steps) < length and is_within:
         step, violation = _plain_step(sampler, state, order, shown)
         if step is None:
             break
-        steps.append(step)
-        state = step.state
-        violation = violation or _note_sometimes(counter, state, shown)
-    if not violation and sampler.is_within_constraints(state):
+        violation = violation or _note_sometimes(counter, step.state, shown)
+        is_within = bool(violation) or sampler.is_within_constraints(step.state)
+        if not is_within and retries:
+            retries, is_within = retries - 1, True
+        else:
+            steps.append(step)
+            state = step.state
+    if not violation and is_within:
         violation = _deadlock(model.instance, state)
     outcome = SpecRun(initial, tuple(steps)), violation
-    return RandomRun([step.action for step in steps], shown, lambda: outcome, bool(violation))
+    actions = [step.action for step in steps]
+    return RandomRun(actions, shown, lambda: outcome, bool(violation), is_cut=not is_within)
 
 
 def _plain_step(

@@ -39,20 +39,23 @@ _LONG = 1000
 @dataclass
 class Counts:
     """The coverage of some runs: the `steps` of each action, and the runs that have `shown` each
-    name. `why_slow` is that of `RandomRuns`."""
+    name. A constraint has ended `cut_runs` early. `why_slow` is that of `RandomRuns`."""
 
     runs: int = 0
     steps: Counter[str] = field(default_factory=Counter)
     shown: Counter[str] = field(default_factory=Counter)
     why_slow: str = ""
+    cut_runs: int = 0
 
     def count(self, run: RandomRun) -> None:
         self.runs += 1
+        self.cut_runs += run.is_cut
         self.steps.update(run.actions)
         self.shown.update(run.shown)
 
     def add(self, other: "Counts") -> None:
         self.runs += other.runs
+        self.cut_runs += other.cut_runs
         self.steps.update(other.steps)
         self.shown.update(other.shown)
         self.why_slow = self.why_slow or other.why_slow
@@ -112,6 +115,9 @@ class Summary(ABC):
         ):
             if names:
                 yield f"{label}: {', '.join(names)}."
+        if cut_runs := self._counts.cut_runs:
+            runs = number_of(cut_runs, "run")
+            yield f"{runs} ended early, because no further step was found within the constraints."
         why_slow = escaped(self._counts.why_slow)
         if why_slow and self._counts.steps.total() >= _LONG:
             yield f"The simulation was slow, because it could not cache steps: {why_slow}."
@@ -124,6 +130,7 @@ class Summary(ABC):
             "sometimes": self.sometimes,
             "not_checked": unchecked_properties(self._instance),
             "sampled": sampled_properties(self._instance),
+            "cut_runs": self._counts.cut_runs,
             "warnings": [f"{note.place}: {note.text}" for note in self.warnings],
             "runs": runs,
         }

@@ -1,6 +1,7 @@
 """The only module that accepts a proof, or transfers a proof to another claim."""
 
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from weakref import WeakKeyDictionary
 
 from quorate.checker.claim import Claim
@@ -101,14 +102,29 @@ def objection_to(
         if model not in _OBJECTIONS and not model.translation.spec.lacks_guards:
             _OBJECTIONS[model] = _raised(compare, model.translation, on_work)
     except Exception as error:
-        reason = f"the compiled spec could not be compared with Python: {what_and_where(error)}"
-        _OBJECTIONS[model] = EvidenceError(reason)
+        _OBJECTIONS[model] = _not_compared(error)
     return _OBJECTIONS.get(model)
+
+
+def objection_to_search(
+    model: AnySizeSpecModel, on_work: Callable[[], object]
+) -> EvidenceError | None:
+    """Do the same for a slice on which only a search relies, so that no solver gets its system."""
+    try:
+        return _raised(compare, replace(model.translation, is_for_search=True), on_work)
+    except Exception as error:
+        return _not_compared(error)
+
+
+def _not_compared(error: Exception) -> EvidenceError:
+    reason = f"the compiled spec could not be compared with Python: {what_and_where(error)}"
+    return EvidenceError(reason)
 
 
 def by_exhaustion(search: Exhausted, tried: tuple[str, ...]) -> ProofFound:
     """Accept a complete search of a spec's states. The search is trusted, not checked."""
-    return ProofFound((), SEARCH, (), search.states, search.symmetry, tried)
+    proof = ProofFound((), SEARCH, (), search.states, search.symmetry, tried)
+    return replace(proof, relies_on_compiler=search.relies_on_compiler)
 
 
 def by_generalisation(query: Query, answers: Mapping[Claim, Answer]) -> ProofFound | None:

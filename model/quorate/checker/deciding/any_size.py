@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import NoReturn
 
+from quorate.checker.deciding.clock import ALLOWANCE
 from quorate.checker.deciding.inferred import LemmaFinder, Safety, required_of_constants
 from quorate.engines.inference.search import ENGINE as INFERENCE
 from quorate.errors import EvidenceError
@@ -22,6 +23,7 @@ from quorate.evidence.first_order import (
 from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.spec.compiler import CompiledSpec
 from quorate.system import Unknown
+from quorate.system.cpu_time import countdown
 from quorate.system.first_order.solver import Solver, Undecided, Unsatisfiable
 from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Sizes, Term, not_
 from quorate.system.first_order.translation import UntranslatableError
@@ -133,7 +135,10 @@ class AnySizeProver:
         )
         for lemmas in finder.proposals(claim, self.model.fixed, self.remaining_seconds):
             # z3 may never decide a proposal that fails only in large sizes.
-            yield (*lemmas, *known), INFERENCE, self._half_the_time()
+            seconds = max(
+                self.remaining_seconds() / 2, ALLOWANCE + min(self.remaining_seconds(), 0)
+            )
+            yield (*lemmas, *known), INFERENCE, countdown(seconds)
 
     def _half_the_time(self) -> Callable[[], float]:
         kept = self.remaining_seconds() / 2

@@ -5,10 +5,10 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.checker.deciding.any_size import AnySizeModel
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.deciders import (
     AnySizeDecider,
     BatchContext,
-    Clock,
     Decider,
     SystemDecider,
     failure,
@@ -20,13 +20,14 @@ from quorate.checker.deciding.spec_deciders import (
     CompiledSpecDecider,
     PythonSpecDecider,
 )
-from quorate.checker.query import Query, QueryKind
-from quorate.checker.results import Result
+from quorate.checker.query import LeftUndecided, Query, QueryKind
+from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.bounds import Bounds
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_model import PythonModel
+from quorate.checker.specs.time_shares import fails_spec
 from quorate.checker.specs.translations import TranslationCheck
 from quorate.evidence.obligation import Discharged
 
@@ -45,22 +46,22 @@ def decide_batch(
 ) -> Iterator[Result]:
     """The results, in order.
 
-    All queries must have the same scenario and the same broken rule, if any. Each may take
-    `seconds`. With `certify`, proofs come with their certificates. `built` is called when the
-    system is complete, and again whenever the time begins anew. Obligations in `discharged` are not
-    checked again, and new ones are added to it. The folder `hints` keeps evidence between runs.
-    New evidence is added to `earlier`, from which the kinds of queries in `borrowing` borrow.
+    All queries must have the same scenario and the same broken rule, if any. Each may take its
+    share of `seconds`. With `certify`, proofs come with their certificates. `built` is called when
+    the system is complete, and during the comparison with CPython, which has its own limits.
+    Obligations in `discharged` are not checked again, and new ones are added to it. The folder
+    `hints` keeps evidence between runs. New evidence is added to `earlier`, from which the kinds
+    of queries in `borrowing` borrow.
 
     Exceptions do not end the work. If building the model or making a claim fails, the answer is
     unknown, with the reason. Only `FatalInputError` is passed on.
     """
-    first, clock = queries[0], Clock(seconds, begins=built)
+    first, clock = queries[0], Clock(seconds)
     translations = TranslationCheck(built, first.disagreement)
     try:
         batch = BatchContext(
             first.model(),
             queries,
-            seconds,
             certify,
             engines or Engines(),
             discharged or Discharged(),
@@ -77,10 +78,22 @@ def decide_batch(
         return
     built()
     bounds = _bounds_of(batch)
+    has_failed = False
     for query in queries:
+        clock.begin(query.share)
+        if has_failed or query.follows_failure:
+            clock.hurry()
         result = decider.decide(query)
         result = bounds.applied_to(result) if bounds else result
-        yield replace(result, disagreement=translations.disagreement)
+        has_failed |= fails_spec(result)
+        if clock.is_hurried and result.is_undecided and result.answer.engine != MODEL:
+            result = replace(result, answer=LeftUndecided(), induction=None)
+        yield replace(
+            result,
+            seconds=clock.elapsed(),
+            cpu_seconds=clock.used(),
+            disagreement=translations.disagreement,
+        )
 
 
 def _decider_for(batch: BatchContext) -> Decider:
@@ -99,12 +112,13 @@ def _decider_for(batch: BatchContext) -> Decider:
 
 def _bounds_of(batch: BatchContext) -> Bounds | None:
     """Return the bounds that limit the proofs of a user's spec, such as its network's capacity."""
-    scenario, begins = batch.queries[0].claim.scenario, batch.clock.begins
+    scenario = batch.queries[0].claim.scenario
     if not isinstance(scenario, SpecScenario):
         return None
 
     def decide(query: Query) -> Result:
-        results = decide_batch([query], batch.seconds, certify=False, built=begins)
+        seconds = batch.clock.share(1 / 2)
+        results = decide_batch([query], seconds, certify=False, built=batch.translations.on_work)
         return batch.translations.noted(next(results))
 
-    return Bounds(scenario, batch.queries, batch.explicit_search, decide, batch.seconds, begins)
+    return Bounds(scenario, batch.queries, batch.explicit_search, decide, batch.clock)

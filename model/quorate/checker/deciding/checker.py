@@ -1,11 +1,13 @@
 """The state that the stages of a strategy share: for one system, and for one property."""
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.checker.deciding.accept import PROOF_CHECKER, Acceptor
+from quorate.checker.deciding.clock import ALLOWANCE
 from quorate.checker.deciding.portfolio import Engines, Unbounded, searched
 from quorate.engines.contract import Remaining, Searcher
 from quorate.engines.system_search import Paths
@@ -36,6 +38,7 @@ class Checker:
     discharged: Discharged = field(default_factory=Discharged)
     """Obligations that were already discharged, for this system or another."""
     _known: tuple[Lemma, ...] | None = None
+    _allowance: float = 0.0
 
     @property
     def known(self) -> tuple[Lemma, ...]:
@@ -65,6 +68,15 @@ class Checker:
             return self.remaining_seconds
         return lambda: self.remaining_seconds() - kept
 
+    @contextmanager
+    def with_allowance(self) -> Iterator[None]:
+        """Let the acceptor check a proof that was found at the last moment."""
+        self._allowance = ALLOWANCE
+        try:
+            yield
+        finally:
+            self._allowance = 0.0
+
     @cached_property
     def start(self) -> State:
         return first_state(self.system, {})
@@ -79,7 +91,9 @@ class Checker:
 
     @cached_property
     def acceptor(self) -> Acceptor:
-        return Acceptor(self.system, self.remaining_seconds, self.discharged)
+        return Acceptor(
+            self.system, lambda: self.remaining_seconds() + self._allowance, self.discharged
+        )
 
     @property
     def stored(self) -> StoredSystem:

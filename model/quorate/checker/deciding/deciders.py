@@ -3,11 +3,11 @@
 `spec_deciders` extends both kinds for specs.
 """
 
-import time
+import math
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cached_property, partial
 from pathlib import Path
 from typing import Protocol, TypeAlias, TypeVar, assert_never
@@ -18,6 +18,7 @@ from quorate.checker.deciding.accept import for_any_size
 from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.deciding.certify import manifest_path, statement
 from quorate.checker.deciding.checker import Checker
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.earlier import EarlierEvidence
 from quorate.checker.deciding.hints import Hint
 from quorate.checker.deciding.portfolio import ChoosesEngines, Engines
@@ -40,45 +41,12 @@ _T = TypeVar("_T")
 Recall: TypeAlias = Callable[[Checker, Property], Verdict]
 
 
-@dataclass
-class Clock:
-    """Counts the CPU seconds that a query may still take, and the wall time that it has taken."""
-
-    seconds: float
-    started: float = field(default_factory=time.monotonic)
-    started_on_cpu: float = field(default_factory=time.process_time)
-    begins: Callable[[], object] = lambda: None
-
-    def restart(self) -> None:
-        self.started, self.started_on_cpu = time.monotonic(), time.process_time()
-
-    def elapsed(self) -> float:
-        return time.monotonic() - self.started
-
-    def remaining(self) -> float:
-        return self.seconds - (time.process_time() - self.started_on_cpu)
-
-    def tried(self, shortcut: Callable[[], _T]) -> _T | None:
-        """Give earlier evidence half the time. If it is invalid, grant the full time again."""
-        self.seconds /= 2
-        try:
-            with suppress(EvidenceError):
-                if not isinstance(outcome := shortcut(), Unknown):
-                    return outcome
-        finally:
-            self.seconds *= 2
-        self.started_on_cpu = time.process_time()
-        self.begins()
-        return None
-
-
 @dataclass(frozen=True)
 class BatchContext:
     """The arguments of `decide_batch`, and the state that its queries share."""
 
     model: Model
     queries: Sequence[Query]
-    seconds: float
     certify: bool
     engines: Engines
     discharged: Discharged
@@ -94,9 +62,8 @@ class BatchContext:
     @cached_property
     def explicit_search(self) -> ExplicitBatch | None:
         """The search in CPython, if the queries are about a user's spec of one size."""
-        begins = self.clock.begins
         return ExplicitBatch.of(
-            self.model, self.queries, self.seconds, begins, self.translations, certify=self.certify
+            self.model, self.queries, self.clock, self.translations, certify=self.certify
         )
 
 
@@ -113,14 +80,13 @@ class SymbolicDecider(ABC):
         self.batch = batch
 
     def decide(self, query: Query) -> Result:
-        return self.within(query, self.batch.seconds)
+        return self.within(query, math.inf)
 
     def within(self, query: Query, seconds: float) -> Result:
         clock = self.batch.clock
-        clock.seconds = seconds
-        clock.restart()
         try:
-            return self._result(query)
+            with clock.turn(seconds):
+                return self._result(query)
         except Disagreement as error:
             answer = Withdrawn(str(error), MODEL)
             return Result(query, answer, clock.elapsed(), {}, disagreement=answer.reason)
@@ -156,7 +122,8 @@ class SystemDecider(SymbolicDecider):
 
         # The strategy is not trusted to have had the proof checked.
         accept = checker.acceptor.by_invariant
-        answer = accept(asked, verdict) if isinstance(verdict, Proved) else verdict
+        with checker.with_allowance():
+            answer = accept(asked, verdict) if isinstance(verdict, Proved) else verdict
         if isinstance(answer, Unknown) and answer.engine != MODEL and batch.clock.remaining() <= 0:
             answer = Unknown(TIMED_OUT, answer.engine)
         files: Mapping[str, str] = {}
@@ -201,7 +168,7 @@ class SystemDecider(SymbolicDecider):
         if query.kind in batch.borrowing:
             sources.append(partial(batch.earlier.recall, query))
         for recall in sources:
-            if verdict := batch.clock.tried(partial(self._recalled_from, recall, query, claim)):
+            if verdict := _tried(batch.clock, partial(self._recalled_from, recall, query, claim)):
                 return verdict
         return None
 
@@ -223,7 +190,7 @@ class AnySizeDecider(SymbolicDecider):
             raise TypeError(
                 "for any size, a claim is an Invariant or StepInvariant without a cover"
             )
-        recalled = clock.tried(partial(hint.recall_for_any_size, prover, claim)) if hint else None
+        recalled = _tried(clock, partial(hint.recall_for_any_size, prover, claim)) if hint else None
         verdict = recalled or prover.prove(claim)
         if isinstance(verdict, Unknown):
             if clock.remaining() <= 0:
@@ -238,6 +205,14 @@ class AnySizeDecider(SymbolicDecider):
             about, path = statement(query), manifest_path(query)
             files = any_size_certificate(prover.model.stored, about, claim, proof, path)
         return Result(query, for_any_size(proof, engine), clock.elapsed(), files)
+
+
+def _tried(clock: Clock, recall: Callable[[], _T]) -> _T | None:
+    """Give earlier evidence half the time, and return its verdict if the evidence is valid."""
+    with clock.turn(clock.share(1 / 2)), suppress(EvidenceError):
+        if not isinstance(outcome := recall(), Unknown):
+            return outcome
+    return None
 
 
 def failure(what: str, error: BaseException) -> Unknown:

@@ -2,8 +2,9 @@
 
 import enum
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, fields, replace
+from typing import Any, Self
 
 from quorate.checker.acceptances import with_accepted_faults
 from quorate.checker.deciding.accept import by_generalisation
@@ -15,6 +16,7 @@ from quorate.checker.progress import Progress
 from quorate.checker.query import Query
 from quorate.checker.results import Result
 from quorate.checker.selection import Selection
+from quorate.checker.specs.time_shares import fails_spec, with_shares
 from quorate.checker.specs.translations import left_for_search
 
 
@@ -66,20 +68,22 @@ def solve_together(
     progress.total += len(queries)
     answered: list[Result] = []
 
-    def ask_workers(places: Sequence[int]) -> None:
-        chosen = [queries[place] for place in places]
-        part = ChosenQueries(source, tuple(places), tuple(query.title for query in chosen))
+    def ask_workers(places: Sequence[int], later: Iterable[Query]) -> None:
+        asked = [queries[place] for place in places]
+        chosen = with_shares(asked, answered, later, limits.seconds)
         arriving = run(
             chosen,
             limits,
             certify=certify,
-            source=part,
+            source=_Revised.of(source, places, chosen),
             watch=progress.waiting,
             engines=progress.running,
         )
         for result in explained(arriving) if explain else arriving:
             answered.append(result)
             progress.done += 1
+            if fails_spec(result):
+                progress.refuted(result.query)
             if shared:
                 shared.add(result)
 
@@ -104,7 +108,8 @@ def solve_together(
                 else:
                     places.append(place)
             if places:
-                ask_workers(places)
+                later = (query for own in waves if own > wave for query in waves[own].values())
+                ask_workers(places, later)
         answered = _searched_again(source, answered, limits, progress)
     completed = ((selection, selection.completed(answered)) for selection in selections)
     return [
@@ -114,15 +119,21 @@ def solve_together(
 
 
 @dataclass(frozen=True)
-class _WithoutCompiler:
-    """The queries at some places of a source, each with its spec's disagreement with CPython."""
+class _Revised:
+    """Some queries of a source, each with what the earlier answers have added to it."""
 
-    source: JoinedQueries
-    disagreements: Mapping[int, str]
+    chosen: ChosenQueries
+    additions: tuple[Mapping[str, Any], ...]
+
+    @classmethod
+    def of(cls, source: JoinedQueries, places: Sequence[int], queries: Sequence[Query]) -> Self:
+        chosen = ChosenQueries(source, tuple(places), tuple(query.title for query in queries))
+        names = [field.name for field in fields(Query) if not field.compare]
+        return cls(chosen, tuple({name: getattr(q, name) for name in names} for q in queries))
 
     def queries(self) -> Sequence[Query]:
-        every = self.source.queries()
-        return [replace(every[n], disagreement=text) for n, text in self.disagreements.items()]
+        pairs = zip(self.chosen.queries(), self.additions, strict=True)
+        return [replace(query, **additions) for query, additions in pairs]
 
 
 def _searched_again(
@@ -131,7 +142,8 @@ def _searched_again(
     """Let the explicit search replace the proofs that a disagreement withdraws."""
     if not (left := left_for_search(results)):
         return results
-    places = {place: left[query] for place, query in enumerate(source.queries()) if query in left}
-    again = _WithoutCompiler(source, places)
-    searched = run(again.queries(), limits, certify=False, source=again, watch=progress.waiting)
+    asked = {place: query for place, query in enumerate(source.queries()) if query in left}
+    queries = [replace(query, disagreement=left[query]) for query in asked.values()]
+    again = _Revised.of(source, [*asked], queries)
+    searched = run(queries, limits, certify=False, source=again, watch=progress.waiting)
     return [*(result for result in results if result.query not in left), *searched]

@@ -1,5 +1,6 @@
 """The deciders for specs, whose answers must also agree with CPython."""
 
+import math
 from functools import cache, cached_property, partial
 
 from quorate.checker.claim import Expectation
@@ -26,7 +27,7 @@ class CompiledSpecDecider(SystemDecider):
     def decide(self, query: Query) -> Result:
         if search := self.batch.explicit_search:
             return search.decide(query, partial(self.within, query))
-        result = self.within(query, self.batch.seconds)
+        result = self.within(query, math.inf)
         return self.batch.translations.applied_to(result, self.model)
 
     def _strategy(self, query: Query) -> strategies.Strategy:
@@ -64,10 +65,10 @@ class AnySizeSpecDecider(AnySizeDecider):
 
     def __init__(self, model: AnySizeSpecModel, batch: BatchContext) -> None:
         super().__init__(model, batch)
-        self._sizes = SizeSearch(model, batch.queries, batch.seconds, batch.clock.begins)
+        self._sizes = SizeSearch(model, batch.queries, batch.clock)
 
     def decide(self, query: Query) -> Result:
-        return self._sizes.decide(query, partial(self.prove, query, self.batch.seconds))
+        return self._sizes.decide(query, partial(self.prove, query))
 
     def prove(self, query: Query, seconds: float) -> Result:
         return self.batch.translations.applied_to(self.within(query, seconds), self.prover.model)

@@ -5,7 +5,7 @@ can still arrive at either verdict. `_run` is the only loop over the stages.
 """
 
 from collections.abc import Sequence
-from contextlib import closing
+from contextlib import closing, nullcontext
 from dataclasses import replace
 from typing import TypeAlias
 
@@ -98,9 +98,12 @@ def decide(
 def _run(strategy: Strategy, attempt: Attempt) -> Verdict:
     """Hand each answer of each stage to the acceptor, until one of them ends the query."""
     for stage in strategy:
+        # Checking the model's lemmas is an attempt at a proof, which no engine has found yet.
+        checking = nullcontext if stage is stages.model_lemmas else attempt.checker.with_allowance
         with closing(stage.answers(attempt)) as answers:
             for answer in answers:
-                error = attempt.checker.acceptor.error_in(attempt.claim, answer)
+                with checking():
+                    error = attempt.checker.acceptor.error_in(attempt.claim, answer)
                 if error is None:
                     answers.close()  # The other engines of a race would slow down the shortening.
                     return stage.shorten(attempt, answer) if isinstance(answer, Refuted) else answer

@@ -94,6 +94,7 @@ class Reply:
     induction: InductionCounterexample | None = None
     rendered: Rendered | None = None
     disagreement: str = ""
+    cpu_seconds: float = 0.0
 
     @classmethod
     def of(cls, result: Result) -> "Reply":
@@ -104,6 +105,7 @@ class Reply:
             result.situation,
             result.induction,
             disagreement=result.disagreement,
+            cpu_seconds=result.cpu_seconds,
         )
 
     def about(self, query: Query) -> Result:
@@ -117,6 +119,7 @@ class Reply:
             induction=self.induction,
             rendered=self.rendered,
             disagreement=self.disagreement,
+            cpu_seconds=self.cpu_seconds,
         )
 
 

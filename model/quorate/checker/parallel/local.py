@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TypeAlias
 
 from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.clock import ALLOWANCE
 from quorate.checker.deciding.earlier import EarlierEvidence
 from quorate.checker.parallel.executor import (
     Batch,
@@ -76,6 +77,7 @@ class LocalProcesses:
             work.seconds,
             partial(_related, work),
             forked_setup=partial(handler, GivenQueries(work.queries)),
+            allowance=ALLOWANCE,
         ) as pool:
             yield from _Progress(work, pool).results(watch, self.engines)
 
@@ -154,7 +156,8 @@ class _Progress:
 
 
 def _unknown(queries: Sequence[Query], reason: str, seconds: float = 0.0) -> list[Result]:
-    return [Result(query, Unknown(reason, PORTFOLIO), seconds, {}) for query in queries]
+    unknown = Unknown(reason, PORTFOLIO)
+    return [Result(query, unknown, seconds, {}, cpu_seconds=seconds) for query in queries]
 
 
 @cache

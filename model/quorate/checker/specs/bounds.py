@@ -7,12 +7,12 @@ The end of a clock is reported unless all timers fit before it.
 """
 
 import itertools
-import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
 from quorate.checker.claim import Expectation
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind, SizesSearched
 from quorate.checker.results import MODEL, Result
@@ -45,15 +45,14 @@ class Bounds:
     """The bounds on one batch of queries.
 
     `explicit` is the batch's explicit search, if it has one. `decide` answers a query about another
-    scenario, and `begins` is called whenever the time of a query begins anew.
+    scenario.
     """
 
     scenario: SpecScenario
     queries: Sequence[Query]
     explicit: ExplicitBatch | None
     decide: Callable[[Query], Result]
-    seconds: float
-    begins: Callable[[], object]
+    clock: Clock
 
     def applied_to(self, result: Result) -> Result:
         """Add the bounds to a proof, unless it is vacuous or a larger capacity refutes it."""
@@ -62,20 +61,18 @@ class Bounds:
             return replace(result, answer=refuted, induction=None) if refuted else result
         if not isinstance(result.answer, ProofFound) or self.scenario.without:
             return result
-        started, bounds = time.monotonic(), self.scenario.constraints
+        bounds = self.scenario.constraints
         if default_capacity(self.scenario.instance) and self._capacity_matters(result.query):
             bounds += self.scenario.capacity
             result = replace(result, answer=self._refutation(result.query) or result.answer)
         if isinstance(result.answer, ProofFound) and self.scenario.constraints:
-            self.begins()
             checker = self.explicit.checker_of(result.query) if self.explicit else None
-            if reason := why_vacuous(result.query, self.seconds, checker):
+            if reason := why_vacuous(result.query, self.clock.for_checking(), checker):
                 result = replace(result, answer=Unknown(reason, MODEL))
         if isinstance(result.answer, ProofFound):
             bounds += self._lengths
             if (end := clock_end(self.scenario.instance)) and end.may_cut_a_timer:
                 bounds += (f"{end.text}, which may come before a timer expires",)
-        result = replace(result, seconds=result.seconds + time.monotonic() - started)
         if isinstance(result.answer, ProofFound):
             return replace(result, answer=replace(result.answer, bounds=bounds))
         return replace(result, certificate={})
@@ -134,8 +131,7 @@ class Bounds:
         scenario = SpecScenario(strict, errors=not self.scenario.not_compiled)
         if scenario.is_for_any_size:
             # A proof for any size would take much longer to fail.
-            self.begins()
-            remaining = countdown(self.seconds / 4)
+            remaining = self.clock.counting(1 / 4)
             for _, model in self._python_models(scenario.model()):
                 checker = PythonChecker(model, [NO_ERRORS], [NO_ERRORS])
                 with separate_doubts(strict, {}):
@@ -158,8 +154,7 @@ class Bounds:
     def _larger_searches(self) -> list[tuple[int, Mapping[str, int], PythonChecker]]:
         asked = (query.claim.make_property for query in self.queries)
         names = [own.method for own in asked if isinstance(own, PropertyOf)]
-        self.begins()
-        searches, remaining = [], countdown(self.seconds / 2)
+        searches, remaining = [], self.clock.counting(1)
         for sizes, model in self._python_models(self.queries[0].model()):
             for capacity, calls in _LARGER:
                 checker = PythonChecker(model.with_capacity(capacity), names, ())
@@ -168,7 +163,6 @@ class Bounds:
                 searches.append((capacity, sizes, checker))
                 if not (checker.is_blocked or drops_copies(model.source.spec)):
                     break
-        self.begins()
         return searches
 
     def _python_models(self, model: Model) -> Iterator[tuple[Mapping[str, int], PythonModel]]:
@@ -177,5 +171,7 @@ class Bounds:
             free = [name for name, size in self.scenario.sizes.items() if size is ANY]
             for sizes in (dict.fromkeys(free, size) for size in SMALL_SIZES):
                 yield sizes, model.at(sizes)
+        elif self.explicit:
+            yield {}, self.explicit.python.assumed
         elif isinstance(model, SpecModel | PythonModel):
             yield {}, model.python if isinstance(model, SpecModel) else model

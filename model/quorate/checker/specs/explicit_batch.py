@@ -5,15 +5,15 @@ start, because their proofs have lemmas and certificates for other solvers.
 """
 
 import math
-import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cache, cached_property, partial
 
 from quorate.checker.claim import Expectation
 from quorate.checker.deciding.accept import by_exhaustion, for_any_size
 from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.deciding.certify import manifest_path, statement
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind
@@ -25,7 +25,7 @@ from quorate.checker.specs.induction_report import describe
 from quorate.checker.specs.long_waits import refuted_after_waiting
 from quorate.checker.specs.model import SpecModel, for_some
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, refuted_in_few_rounds
-from quorate.checker.specs.python_checker import WALKING_SHARE, Exhausted, PythonChecker
+from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.translations import TranslationCheck, Withdrawn
 from quorate.engines.spec_search.search import ENGINE
@@ -60,7 +60,12 @@ _BEFORE_ANY_SIZE = 0.5
 _FOR_PROCESSES = 2.0
 """The search starts with these seconds if there are processes, whose long traces slow solvers."""
 SHARE = 1 / 2
-"""Of the time of one query, which the search gets for all queries about a compiled spec."""
+"""The usual part of the remaining time for one phase. The search of a compiled spec gets this part
+of the limit for all queries together."""
+MOST = 3 / 4
+"""The part for the main phase, after which only brief ones follow."""
+_FOR_FAILED_STEP = 1.0
+"""The least seconds for a counterexample to induction, without which UNKNOWN is of little help."""
 CHECKING, WARNING, SHORTENING = 500, 5000, 20_000
 """The calls of a search that checks a proof, that looks for a deadlock to warn of, and
 that looks for a shorter run."""
@@ -68,12 +73,10 @@ that looks for a shorter run."""
 
 @dataclass
 class ExplicitBatch:
-    """Decides a batch of queries about a spec by explicit-state search. `begins` is called whenever
-    a query's time limit restarts."""
+    """Decides a batch of queries about a spec by explicit-state search."""
 
     python: PythonChecker
-    seconds: float
-    begins: Callable[[], object]
+    clock: Clock
     translations: TranslationCheck
     certify: bool
     dependent: Sequence[str] = ()
@@ -90,8 +93,7 @@ class ExplicitBatch:
         cls,
         model: Model,
         queries: Sequence[Query],
-        seconds: float,
-        begins: Callable[[], object],
+        clock: Clock,
         translations: TranslationCheck,
         *,
         certify: bool,
@@ -109,13 +111,16 @@ class ExplicitBatch:
             dependent = model.relying_on_no_errors
         wanted = [*dict.fromkeys((*map(method_of, queries), *dependent))]
         python = model.python if isinstance(model, SpecModel) else model
-        checker = PythonChecker(python, wanted, decisive)
-        batch = cls(checker, seconds, begins, translations, certify, dependent)
+        confirm_slice = None
+        if isinstance(model, PythonModel) and not translations.disagreement:
+            confirm_slice = cache(partial(translations.confirms_slice, scenario))
+        checker = PythonChecker(python, wanted, decisive, confirm_slice)
+        batch = cls(checker, clock, translations, certify, dependent)
         live = [name for name in map(method_of, queries) if batch._is_liveness(name)]
         if live and python.is_compiled:
             live += [name for name in map(method_of, queries) if name == NO_DEADLOCK]
             checker = PythonChecker(python, live, [name for name in live if name in decisive])
-            batch._liveness = cls(checker, seconds, begins, translations, certify)
+            batch._liveness = cls(checker, clock, translations, certify)
         return batch
 
     def checker_of(self, query: Query) -> PythonChecker:
@@ -128,7 +133,6 @@ class ExplicitBatch:
 
     def decide(self, query: Query, symbolic: Callable[[float], Result]) -> Result:
         """Decides one query. `symbolic` answers the query within so many seconds."""
-        started = time.monotonic()
         if known := self.translations.disagreement:
             result = Result(query, Withdrawn(known, MODEL), 0.0, {})
         else:
@@ -138,9 +142,8 @@ class ExplicitBatch:
         elif isinstance(result.answer, ProofFound) and result.answer.engine != ENGINE:
             result = self._unless_contradicted(result)
         if is_open(result) and isinstance(model := query.model(), SpecModel):
-            self.begins()
-            result = with_failed_step(result, model.compiled, model.grounding.sizes, self.seconds)
-        return finished(result, started)
+            result = with_failed_step(result, model.compiled, model.grounding.sizes, self.clock)
+        return finished(result)
 
     def _decided(self, query: Query, symbolic: Callable[[float], Result]) -> Result:
         model, live = query.model(), self._liveness
@@ -149,11 +152,11 @@ class ExplicitBatch:
         if live and is_shared and live._searched_for >= self._searched_for:
             return live._decided(query, symbolic)
         if isinstance(model, SpecModel) and model.not_compiled(method_of(query)):
-            return self.searched_up_to(query, self.seconds, walks=True)
+            return self.searched_up_to(query, self.clock.limit, share=1, walks=True)
         if method_of(query) == NO_DEADLOCK:
             if query.claim.is_warning:
                 return self._deadlock_warning(query)
-            return self.searched_up_to(query, self.seconds, walks=True)
+            return self.searched_up_to(query, self.clock.limit, share=1, walks=True)
         if self._searched_for and not self.certify and _is_exact(known := self.result(query)):
             return known
         for result in self._turns(query, symbolic):
@@ -164,9 +167,10 @@ class ExplicitBatch:
     def _turns(self, query: Query, symbolic: Callable[[float], Result]) -> Iterator[Result]:
         """Yield the result of each attempt. The last result says best why a query is undecided."""
         planned: Sequence[tuple[float, float]]
-        planned, most = TURNS, SHARE * self.seconds
+        clock = self.clock
+        planned, most, for_search = TURNS, SHARE * clock.limit, SHARE
         if self._is_liveness(method_of(query)):
-            planned, most = LIVENESS_TURNS, self.seconds
+            planned, most, for_search = LIVENESS_TURNS, clock.limit, MOST
             # Under a constraint, even a symbolic proof needs the whole search to rule out vacuity.
             model = self.python.model
             if model.instance.with_role(Role.CONSTRAINT) and not model.tried:
@@ -177,20 +181,19 @@ class ExplicitBatch:
             planned = TIMER_TURNS
         has_processes = any(action.is_process for action in self.python.model.instance.actions)
         takes_turns = has_processes or not self.certify
-        turns = [turn for turn in planned if 3 * turn[0] < self.seconds and takes_turns]
+        turns = [turn for turn in planned if 3 * turn[0] < clock.limit and takes_turns]
         general = _for_any_size(query)
         if has_processes and method_of(query) != NO_ERRORS:
             yield from filter(_is_exact, [self.searched_up_to(query, min(_FOR_PROCESSES, most))])
         for symbolic_seconds, search_seconds in turns:
-            self.begins()
-            yield symbolic(symbolic_seconds)
+            yield symbolic(clock.share(SHARE, symbolic_seconds))
             if general:
                 yield from filter(_is_exact, [self.searched_up_to(query, _BEFORE_ANY_SIZE)])
                 yield self._proved_for_any_size(query, general)
                 general = None
             if search_seconds == math.inf:
                 yield from self._in_few_rounds(query)
-            searched = self.searched_up_to(query, min(search_seconds, most))
+            searched = self.searched_up_to(query, min(search_seconds, most), share=for_search)
             # A proof for only some ints should not take the place of a quick proof for all.
             if _is_exact(searched) or search_seconds == math.inf:
                 yield searched
@@ -199,12 +202,11 @@ class ExplicitBatch:
             should_hold = query.expectation is Expectation.HOLDS
             seconds = _FOR_A_RACE if should_hold else _FOR_AN_EXPECTED_RACE
             yield from self._after_waiting(query, seconds, longer_than=0)
-        self.begins()
-        yield (result := symbolic(self.seconds))
-        yield from self._after_waiting(query, self.seconds)
+        yield (result := symbolic(clock.share(MOST)))
+        yield from self._after_waiting(query, math.inf)
         if len(turns) < len(planned):
             yield from self._in_few_rounds(query)
-        yield self.searched_up_to(query, most)
+        yield self.searched_up_to(query, most, share=for_search)
         if general:
             yield self._proved_for_any_size(query, general)
         yield self._walked(query)
@@ -222,8 +224,7 @@ class ExplicitBatch:
             return  # The search for the condition has done the same.
         durations = model.lemma_finder.numbers.durations
         if free or any(each.constant > longer_than for each in durations):
-            self.begins()
-            remaining = countdown(min(seconds, self.seconds / 4))
+            remaining = self.clock.counting(1 / 3, seconds)
             if refuted := refuted_after_waiting(model, method_of(query), remaining):
                 yield Result(query, refuted, 0.0, {})
 
@@ -231,9 +232,7 @@ class ExplicitBatch:
         """Take random walks as a last resort, once for all queries."""
         if not self._has_walked and not self._is_liveness(method_of(query)):
             self._has_walked = True
-            self.begins()
-            self.python.walk(countdown(WALKING_SHARE * self.seconds))
-            self.begins()
+            self.python.walk(self.clock.counting(SHARE))
         return self.result(query)
 
     def _in_few_rounds(self, query: Query) -> Iterator[Result]:
@@ -242,13 +241,12 @@ class ExplicitBatch:
         model, name = self.python.model, method_of(query)
         is_large = any(len(own) > _FEW_MEMBERS for own in model.instance.members.values())
         if is_large and _is_decisive(query) and not self._is_liveness(name):
-            self.begins()
-            if refuted := refuted_in_few_rounds(model, name, countdown(self.seconds / 8)):
+            remaining = self.clock.counting(1 / 5)
+            if refuted := refuted_in_few_rounds(model, name, remaining):
                 yield Result(query, refuted, 0.0, {})
 
     def _proved_for_any_size(self, query: Query, general: AnySizeSpecModel) -> Result:
-        self.begins()
-        remaining = countdown(SHARE * self.seconds)
+        remaining = self.clock.counting(SHARE)
         # The prover keeps its lemmas for the next query.
         self._any_size = self._any_size or AnySizeProver(general, remaining)
         self._any_size.remaining_seconds = remaining
@@ -257,14 +255,15 @@ class ExplicitBatch:
 
     def _deadlock_warning(self, query: Query) -> Result:
         """Search briefly, and then try a proof."""
-        result, model = self._searched(query, self.seconds, WARNING), query.model()
+        result, model = self._searched(query, self.clock.remaining(), WARNING), query.model()
         if not result.is_undecided or not isinstance(model, SpecModel):
             return result
         return without_deadlock(query, model.compiled, model.grounding.sizes) or result
 
     def _unless_contradicted(self, proof: Result) -> Result:
         """Search briefly, since single steps cannot test how liveness and fairness are encoded."""
-        found, model = self._searched(proof.query, self.seconds, CHECKING), proof.query.model()
+        found = self._searched(proof.query, self.clock.for_checking(), CHECKING)
+        model = proof.query.model()
         if found.trace is None:
             return proof
         if isinstance(model, SpecModel) and model.compiled.has_suspected_errors:
@@ -276,7 +275,7 @@ class ExplicitBatch:
     def _without_compiler(self, withdrawn: Result) -> Result:
         """Decide a query by a search that takes nothing on the compiler's word."""
         query, plain = withdrawn.query, self._plain
-        result = plain.searched_up_to(query, SHARE * self.seconds, walks=True)
+        result = plain.searched_up_to(query, SHARE * self.clock.limit, share=1, walks=True)
         if result.trace is not None:
             return result
         # If the compiler saw no possible error, then no other claim would report one.
@@ -286,9 +285,7 @@ class ExplicitBatch:
     @cached_property
     def _plain(self) -> "ExplicitBatch":
         checker = self.python.uncompiled()
-        return ExplicitBatch(
-            checker, self.seconds, self.begins, self.translations, self.certify, self.dependent
-        )
+        return ExplicitBatch(checker, self.clock, self.translations, self.certify, self.dependent)
 
     def _shortened(self, query: Query, result: Result) -> Result:
         """Search briefly for a shorter counterexample than that of the symbolic engines."""
@@ -299,7 +296,7 @@ class ExplicitBatch:
             and is_finite
             and not (answer.shortest or query.is_about_reaching)
         ):
-            found = self._searched(query, SHARE * self.seconds, SHORTENING)
+            found = self._searched(query, self.clock.share(SHARE), SHORTENING)
             if found.trace is not None and not self.python.model.tried:
                 is_shorter = len(found.trace) < len(answer.trace)
                 return (
@@ -307,22 +304,25 @@ class ExplicitBatch:
                 )
         return result
 
-    def searched_up_to(self, query: Query, seconds: float, *, walks: bool = False) -> Result:
-        """Continue the one search for all queries until it has had `seconds` in total."""
+    def searched_up_to(
+        self, query: Query, seconds: float, *, share: float = SHARE, walks: bool = False
+    ) -> Result:
+        """Continue the one search for all queries until it has had `seconds` in total, or this
+        `share` of the remaining time. The query that waits for the search pays for it."""
         if seconds <= self._searched_for:
             return self.result(query)
         more, self._searched_for = seconds - self._searched_for, seconds
-        return self._searched(query, more, walks=walks)
+        return self._searched(query, self.clock.share(share, more), walks=walks)
 
     def _searched(
         self, query: Query, seconds: float, most_calls: int | None = None, *, walks: bool = False
     ) -> Result:
-        self.begins()
         self.python.search(countdown(seconds), most_calls, walks=walks)
-        self.begins()
         return self.result(query)
 
     def result(self, query: Query) -> Result:
+        if not self.python.model.instance.spec.__violates__ and self.python.has_counterexample():
+            self.clock.hurry()
         verdict = self.python.verdict(method_of(query))
         if not isinstance(verdict, Exhausted):
             return Result(query, verdict, 0.0, {})
@@ -347,10 +347,10 @@ def _has_timers(model: Model) -> bool:
     return model.lemma_finder.needs_arithmetic
 
 
-def finished(result: Result, started: float) -> Result:
+def finished(result: Result) -> Result:
     if isinstance(result.answer, Refuted) and not result.answer.trace.steps:
-        result = replace(result, answer=replace(result.answer, shortest=True))
-    return replace(result, seconds=time.monotonic() - started)
+        return replace(result, answer=replace(result.answer, shortest=True))
+    return result
 
 
 def without_deadlock(query: Query, spec: CompiledSpec, sizes: Sizes) -> Result | None:
@@ -369,11 +369,13 @@ def without_deadlock(query: Query, spec: CompiledSpec, sizes: Sizes) -> Result |
     return None if proof.is_undecided else proof
 
 
-def with_failed_step(result: Result, spec: CompiledSpec, fixed: Sizes, seconds: float) -> Result:
+def with_failed_step(result: Result, spec: CompiledSpec, fixed: Sizes, clock: Clock) -> Result:
     name = method_of(result.query)
-    if name != NO_ERRORS and not isinstance(spec.properties.get(name), Safety):
+    is_safety = name == NO_ERRORS or isinstance(spec.properties.get(name), Safety)
+    if not is_safety or clock.is_hurried:
         return result
-    step = StepFinder(spec, fixed, countdown(SHARE * seconds)).find(name)
+    remaining = countdown(max(clock.share(SHARE), _FOR_FAILED_STEP))
+    step = StepFinder(spec, fixed, remaining).find(name)
     return replace(result, induction=describe(step) if step else None)
 
 

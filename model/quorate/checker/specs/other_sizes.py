@@ -116,7 +116,9 @@ class AnySizeSpecModel(AnySizeModel):
             raise ValueError("its sizes are not those of the spec")
         instance = replace(self.instance, sizes={**self.instance.sizes, **sizes})
         assert self.spec is not None
-        return PythonModel(instance, is_compiled=not (self.slice or self.spec.uncompiled))
+        if self.slice:
+            return PythonModel(instance, order_free=self.slice.order_free)
+        return PythonModel(instance, is_compiled=not self.spec.uncompiled)
 
     def explanation(self, trace: Trace, context: Context) -> Explanation:
         return self.at(sizes_of(trace)).explanation(trace, context)

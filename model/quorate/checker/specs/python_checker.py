@@ -7,7 +7,9 @@ from dataclasses import dataclass
 
 import psutil
 
+from quorate.checker.specs.model import sliced
 from quorate.checker.specs.python_model import PythonModel, why_unbounded
+from quorate.checker.specs.short_timers import stretched, with_short_timers
 from quorate.checker.specs.walking import TOO_DEEP, Walker, keeps_growing
 from quorate.engines.spec_search.calls import NETWORK
 from quorate.engines.spec_search.search import ENGINE, Found, Search
@@ -27,7 +29,9 @@ from quorate.text import enumerated
 from quorate.workers.race import announce
 
 MOST_MEGABYTES = 4000
-_BEFORE_GUESSING = 35_000
+BEFORE_COMPILING = 3000
+"""The runs of a spec's methods after which its slice is worth compiling and testing."""
+_BEFORE_GUESSING = 25_000
 """The calls after which a search is interrupted for one that assumes symmetry."""
 _FEW_WALKS, _WALKING_IF_ENDLESS = 100, 1.0
 WALKING_SHARE = 1 / 4
@@ -43,23 +47,37 @@ class Exhausted:
 
     states: int
     symmetry: bool
+    relies_on_compiler: bool = False
 
 
 class PythonChecker:
     """One search for all the `wanted` of a model. Once one of the `decisive` is refuted, the user
-    should not wait long for the others."""
+    should not wait long for the others.
+
+    If `confirm_slice` is given, a long search starts again with what the spec's slice shows. That
+    search is complete only if the slice is then confirmed to agree with CPython.
+    """
 
     def __init__(
-        self, model: PythonModel, wanted: Sequence[str], decisive: Collection[str]
+        self,
+        model: PythonModel,
+        wanted: Sequence[str],
+        decisive: Collection[str],
+        confirm_slice: Callable[[], bool] | None = None,
     ) -> None:
         self.model, self._wanted, self._decisive = model, wanted, decisive
+        self.assumed = model
+        """The model with all that the current search takes on the compiler's word."""
+        self._confirm_slice = confirm_slice
         self._search: Search | None = None
         self._refusal = self._why_stopped = ""
         self._most_work: int | None = None
         self._megabytes = 0
-        self._guessed: Mapping[str, Found] = {}
+        self._guessed: dict[str, Found] = {}
         self._limit_with_walks, self._until_walks = 0.0, countdown(0)
         self._walker: Walker | None = None
+        self._may_compile = confirm_slice is not None
+        self._has_counterexample = False
 
     def uncompiled(self) -> "PythonChecker":
         """Return a new search that treats the spec as plain Python, and also looks for errors."""
@@ -83,16 +101,14 @@ class PythonChecker:
         try:
             if self._search is None:
                 self.model.refuse_unlisted()
-                self._search = Search(
-                    self.model.instance,
-                    self._wanted,
-                    is_compiled=self.model.is_compiled,
-                    is_symmetric=self.model.is_symmetric,
-                )
-            if most_calls is None and self._may_guess_symmetry:
-                self._run(self._search, remaining_seconds, _BEFORE_GUESSING)
-                self._guess_symmetry(self._search, remaining_seconds)
-            self._run(self._search, remaining_seconds, most_calls)
+                self._begin(self.model)
+            self._continue(remaining_seconds, most_calls)
+            if self._is_time_to_compile():
+                self._compile()
+                self._continue(remaining_seconds, most_calls)
+            if self._has_relied_on_wrong_slice():
+                self._begin(self.model)
+                self._continue(remaining_seconds, most_calls)
         except InputError as error:
             self._refusal = f"{error.place.relative()}: {error.reason}"
         except SpecError as error:
@@ -102,15 +118,51 @@ class PythonChecker:
         if walks:
             self.walk(remaining_seconds)
 
+    def _begin(self, assumed: PythonModel) -> None:
+        self.assumed = assumed
+        self._search = Search(
+            assumed.instance,
+            self._wanted,
+            is_compiled=assumed.is_compiled,
+            is_symmetric=assumed.is_symmetric,
+            order_free=assumed.order_free,
+        )
+
+    def _continue(self, remaining_seconds: Callable[[], float], most_calls: int | None) -> None:
+        assert self._search is not None
+        if most_calls is None and self._may_guess_symmetry:
+            self._run(self._search, remaining_seconds, _BEFORE_GUESSING)
+            if self._is_time_to_compile():
+                return
+            self._guess_symmetry(self._search, remaining_seconds)
+        self._run(self._search, remaining_seconds, most_calls)
+
+    def _is_time_to_compile(self) -> bool:
+        search = self._search
+        if search is None or not self._may_compile or search.is_complete:
+            return False
+        return search.runs > BEFORE_COMPILING and not self.has_failure()
+
+    def _compile(self) -> None:
+        self._may_compile = False
+        if (slice_ := sliced(self.model.source, ())) and slice_.order_free:
+            self._begin(self.model.relying_on(slice_))
+
+    def _has_relied_on_wrong_slice(self) -> bool:
+        assert self._search is not None
+        if self.assumed is self.model or not self._search.is_complete:
+            return False
+        assert self._confirm_slice is not None
+        return not self._confirm_slice()
+
     def walk(self, remaining_seconds: Callable[[], float]) -> None:
         """Take random walks if the search has neither finished nor found a failure."""
         if wanted := self._left_for_walks():
-            model = self.model
             if self._walker is None:
-                self._walker = Walker(model.instance, wanted, is_compiled=model.is_compiled)
+                self._walker = Walker(self.assumed, wanted)
             self._walker.walk(
                 wanted,
-                lambda: remaining_seconds() > 0 and not self._has_failure(),
+                lambda: remaining_seconds() > 0 and not self.has_failure(),
                 remaining_seconds(),
             )
 
@@ -126,12 +178,24 @@ class PythonChecker:
             return False
         # The search may never resume, so walks look for the deeper failures and situations.
         self.walk_briefly(countdown(_WALKING_IF_ENDLESS))
-        return not self._has_failure()
+        return not self.has_failure()
 
     def guess_briefly(self, remaining_seconds: Callable[[], float], most_calls: int) -> None:
         """Follow an unfinished search with one that assumes symmetry, and so gets deeper."""
         if self._may_guess_symmetry and (wanted := self._left_for_walks()):
-            self._guess(wanted, remaining_seconds, most_calls)
+            self._guessed |= self._guess(self.model, wanted, remaining_seconds, most_calls)
+
+    def guess_with_short_timers(self, remaining_seconds: Callable[[], float]) -> None:
+        """Follow an unfinished search with one in which the timers expire after a few ticks."""
+        wanted = [name for name in self._left_for_walks() if name in self._decisive]
+        if not (wanted and (short := with_short_timers(self.model))):
+            return
+        # The spec may refuse the short timers, or depend on the order of a set with them.
+        with suppress(InputError, SpecError, EvidenceError):
+            guess = self._guess(short, wanted, remaining_seconds, _BEFORE_GUESSING)
+            for name, found in guess.items():
+                if real := stretched(self.model, short, found, name):
+                    self._guessed[name] = real
 
     @property
     def has_searched(self) -> bool:
@@ -140,7 +204,7 @@ class PythonChecker:
     @property
     def has_run_out(self) -> bool:
         """Whether only a limit of time or memory, or the ints tried, stopped the search."""
-        if self._search is None or self._refusal or self._has_failure():
+        if self._search is None or self._refusal or self.has_failure():
             return False
         lacks_ints = self._search.at_edge or self.model.instance.sampled_for(None)
         return bool(lacks_ints or self.model.example or self._left_for_walks())
@@ -148,7 +212,7 @@ class PythonChecker:
     def _left_for_walks(self) -> list[str]:
         """Return the undecided names that a finite trace can show."""
         search, walker = self._search, self._walker
-        if search is None or search.is_complete or self._refusal or self._has_failure():
+        if search is None or search.is_complete or self._refusal or self.has_failure():
             return []
         if walker and walker.refusal:
             return []
@@ -168,8 +232,16 @@ class PythonChecker:
         traces = (search.found if search else {}, self._guessed, walker.found if walker else {})
         return next((own[name] for own in traces if name in own), None)
 
-    def _has_failure(self) -> bool:
+    def has_failure(self) -> bool:
         return any(map(self._found, self._decisive))
+
+    def has_counterexample(self) -> bool:
+        """Whether the trace of a failure has been replayed."""
+        verdicts = (self.verdict(name) for name in self._decisive if self._found(name))
+        self._has_counterexample = self._has_counterexample or any(
+            isinstance(verdict, Refuted) for verdict in verdicts
+        )
+        return self._has_counterexample
 
     def finished(self, name: str) -> Search | None:
         """Return the search if it has covered every state without refuting this property."""
@@ -193,7 +265,7 @@ class PythonChecker:
     def _may_guess_symmetry(self) -> bool:
         sorts = self.model.instance.members.items()
         has_alike = any(len(own) > 2 and not issubclass(sort, OrderedSort) for sort, own in sorts)
-        return has_alike and not self.model.is_compiled
+        return has_alike and not (self.model.is_compiled or self.assumed.is_symmetric)
 
     def _guess_symmetry(self, search: Search, remaining_seconds: Callable[[], float]) -> None:
         """Searches for a failure on the assumption that members are symmetric. Nothing shows that a
@@ -201,18 +273,24 @@ class PythonChecker:
         gets to a deep failure sooner, and runs are replayed."""
         responses = {method.name for method in self.model.instance.with_role(*LIVENESS)}
         wanted = [name for name in self._decisive if name not in responses]
-        if search.is_complete or not wanted or self._has_failure():
+        if search.is_complete or not wanted or self.has_failure():
             return
         kept = remaining_seconds() / 3
-        self._guess(wanted, lambda: remaining_seconds() - kept, None)
+        self._guessed |= self._guess(self.model, wanted, lambda: remaining_seconds() - kept, None)
+        if self.has_failure():
+            self._most_work = 0  # The slower search would hardly find a shorter trace.
 
     def _guess(
-        self, wanted: Sequence[str], remaining_seconds: Callable[[], float], most_calls: int | None
-    ) -> None:
-        guess = Search(self.model.instance, wanted, is_compiled=True, is_symmetric=True)
+        self,
+        model: PythonModel,
+        wanted: Sequence[str],
+        remaining_seconds: Callable[[], float],
+        most_calls: int | None,
+    ) -> Mapping[str, Found]:
+        guess = Search(model.instance, wanted, is_compiled=True, is_symmetric=True)
         with suppress(InputError, SpecError, LookupError, RecursionError):
             self._run(guess, remaining_seconds, most_calls, is_guess=True)
-        self._guessed = guess.found
+        return guess.found
 
     def _run(
         self,
@@ -236,7 +314,9 @@ class PythonChecker:
                 announce(f"{ENGINE}, {search.count:,} states, depth {search.depth}")
                 self._megabytes = psutil.Process().memory_info().rss >> 20
             self._walk_if_due()
-            if is_guess and (search.found or self._has_failure()):
+            if is_guess and (search.found or self.has_failure()):
+                return False
+            if self._is_time_to_compile():
                 return False
             seconds = remaining_seconds()
             is_late = seconds < WALKING_SHARE * self._limit_with_walks and not is_guess
@@ -250,7 +330,7 @@ class PythonChecker:
     def _limit(self, search: Search, seconds: float, most_calls: int | None) -> str:
         """The one that is reached, if any."""
         work = search.work
-        if self._most_work is None and self._has_failure():
+        if self._most_work is None and self.has_failure():
             self._most_work = work + max(work // 2, 20_000)
         if self._most_work is not None and work > self._most_work:
             return "the search stopped soon after a failure"
@@ -296,7 +376,8 @@ class PythonChecker:
             return Unknown(why_unbounded(edge), ENGINE)
         if not self.model.is_compiled and (doubt := order_doubt(self.model.instance)):
             return Unknown(doubt, ENGINE)
-        return Exhausted(search.count, search.is_symmetric)
+        relies_on_compiler = self.assumed.is_compiled or bool(self.assumed.order_free)
+        return Exhausted(search.count, search.is_symmetric, relies_on_compiler)
 
     def _why_open(self, search: Search) -> str:
         states = f"{search.count:,} states"
@@ -310,7 +391,7 @@ class PythonChecker:
         if self._walker and self._walker.count:
             progress += f", plus {self._walker.count:,} random walks"
         advice = _how_to_shrink(self.model.instance, *search.growing())
-        if self._walker and not self._has_failure():
+        if self._walker and not self.has_failure():
             advice += ". To look for deeper bugs, raise --timeout or run quorate simulate"
         return f"{progress}; {advice}"
 

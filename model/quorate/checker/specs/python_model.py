@@ -15,6 +15,7 @@ from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence import spec_replay
 from quorate.spec.choices import parameters_in, picks_in, sort_key
+from quorate.spec.compiler.slicing import Slice
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER, states_of
 from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import MISSING, SpecInstance, place_of
@@ -44,11 +45,13 @@ def is_python_trace(initial: Mapping[str, object]) -> bool:
 @dataclass(frozen=True, eq=False)
 class PythonModel:
     """A spec that `is_compiled` is known to depend on its state alone, and one that `is_symmetric`
-    to treat the members of a sort alike."""
+    to treat the members of a sort alike. The methods in `order_free` are known not to depend on the
+    order of a set."""
 
     source: SpecInstance
     is_compiled: bool = False
     is_symmetric: bool = False
+    order_free: frozenset[str] = frozenset()
 
     @property
     def system(self) -> NoReturn:
@@ -79,6 +82,13 @@ class PythonModel:
         types = [a.type for a in self.instance.attributes if a.start is MISSING]
         types += (t for method in self.instance.with_role(Role.INIT) for _, t in method.parameters)
         return count(types, self.instance.members)
+
+    def relying_on(self, slice_: Slice) -> "PythonModel":
+        """Return the same model with what its slice shows about order and symmetry."""
+        order_free = slice_.order_free
+        is_compiled = slice_.is_whole and all(m.name in order_free for m in self.instance.methods)
+        is_symmetric = is_compiled and not slice_.spec.names_members
+        return PythonModel(self.source, is_compiled, is_symmetric, order_free)
 
     def with_capacity(self, capacity: int) -> "PythonModel":
         constants = {**self.source.constants, CAPACITY: capacity}

@@ -1,6 +1,6 @@
 """Searches one size after another for a counterexample to a claim about any size."""
 
-import time
+import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -8,16 +8,18 @@ from functools import partial
 from itertools import product, takewhile
 
 from quorate.checker.claim import Expectation
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.portfolio import searched
 from quorate.checker.query import Query, SizesSearched
 from quorate.checker.results import Result
-from quorate.checker.specs.explicit_batch import SHARE, is_open, method_of, with_failed_step
+from quorate.checker.specs.explicit_batch import MOST, SHARE, is_open, method_of, with_failed_step
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import SMALL_SIZES, AnySizeSpecModel, with_sizes
 from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.translations import Withdrawn
 from quorate.engines import bmc, random_walks
+from quorate.engines.contract import Remaining
 from quorate.errors import EvidenceError, InputError, Place
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.interpreter import Interpreter, SpecError
@@ -29,24 +31,18 @@ from quorate.system.cpu_time import countdown
 _LARGER_SIZES = range(7, 17)
 _BRIEFLY, _PROBING, _MOST_CALLS = 1000, 6000, 30_000
 """The budgets of calls for the search at one size."""
+_FOR_PROOF = 2 / 3
 _SHARE_PER_CALL = 1 / 200_000
 """The part of the time limit that a probe may take for each call in its budget."""
 _Row = tuple[int, ...]
 """A size for each sort that may have any size."""
-_Clock = Callable[[], float]
 
 
 class SizeSearch:
-    """The searches that a batch of queries shares. `begins` restarts the time limit of a query."""
+    """The searches that a batch of queries shares."""
 
-    def __init__(
-        self,
-        model: AnySizeSpecModel,
-        queries: Sequence[Query],
-        seconds: float,
-        begins: Callable[[], object],
-    ) -> None:
-        self._model, self._seconds, self._begins = model, seconds, begins
+    def __init__(self, model: AnySizeSpecModel, queries: Sequence[Query], clock: Clock) -> None:
+        self._model, self._clock = model, clock
         self._methods = [*filter(None, map(method_of, queries))]
         self._checkers: dict[_Row, PythonChecker] = {}
         self._budgets: dict[_Row, int] = {}
@@ -57,55 +53,51 @@ class SizeSearch:
         rows = sorted(product(SMALL_SIZES, repeat=len(free[:4])), key=sum)
         self._small_rows = [row + row[-1:] * len(free[4:]) for row in rows]
 
-    def decide(self, query: Query, prove: Callable[[], Result]) -> Result:
-        """Refute the claim at some size, prove it, or else say what was searched."""
-        started, method = time.monotonic(), method_of(query)
+    def decide(self, query: Query, prove: Callable[[float], Result]) -> Result:
+        """Refute the claim at a size, `prove` it within some seconds, or say what was searched."""
+        method = method_of(query)
         if not method or query.expectation is not Expectation.HOLDS:
-            return prove()
+            return prove(math.inf)
         with separate_doubts(self._model.instance, self._doubts):
-            result = self._decided(query, method, prove)
-        return replace(result, seconds=time.monotonic() - started)
+            return self._decided(query, method, prove)
 
-    def _decided(self, query: Query, method: str, prove: Callable[[], Result]) -> Result:
-        model = self._model
+    def _decided(self, query: Query, method: str, prove: Callable[[float], Result]) -> Result:
+        model, clock = self._model, self._clock
         assert model.spec is not None
         # The comparison with CPython cannot aim at the branches of omitted code.
         for row in map(self._row, () if model.whole_spec else SMALL_SIZES):
-            remaining = countdown(self._seconds / 8 / len(SMALL_SIZES))
+            remaining = clock.counting(1 / 8 / len(SMALL_SIZES))
             if found := self._searched(method, row, remaining, _BRIEFLY):
                 return self._refuted(query, row, found)
         # If another claim needs the longer search, then this one gets its benefit too.
         is_needed = not model.refusals.keys().isdisjoint(self._methods)
-        if is_needed and (refuted := self._refutation(query, {})):
+        if is_needed and (refuted := self._refutation(query, {}, SHARE)):
             return refuted
-        self._begins()
-        result = prove()
+        result = prove(clock.share(_FOR_PROOF))
         if is_open(result):
-            self._begins()
-            result = with_failed_step(result, model.spec, model.fixed, self._seconds)
+            with clock.turn(clock.share(SHARE)):
+                result = with_failed_step(result, model.spec, model.fixed, clock)
         elif not (method in model.refusals or isinstance(result.answer, Withdrawn)):
             return result
-        refuted = self._refutation(
-            query, result.induction.data["sizes"] if result.induction else {}
-        )
+        hint = result.induction.data["sizes"] if result.induction else {}
+        refuted = self._refutation(query, hint, MOST)
         return refuted or replace(result, answer=self._coverage(result, method))
 
-    def _refutation(self, query: Query, hint: Mapping[str, int]) -> Result | None:
-        self._begins()
-        for search, row, remaining in self._attempts(hint):
+    def _refutation(self, query: Query, hint: Mapping[str, int], share: float) -> Result | None:
+        for search, row, remaining in self._attempts(hint, self._clock.share(share)):
             if found := search(method_of(query), row, remaining):
                 return self._refuted(query, row, found)
         return None
 
     def _attempts(
-        self, hint: Mapping[str, int]
-    ) -> Iterator[tuple[Callable[[str, _Row, _Clock], Refuted | None], _Row, _Clock]]:
+        self, hint: Mapping[str, int], seconds: float
+    ) -> Iterator[tuple[Callable[[str, _Row, Remaining], Refuted | None], _Row, Remaining]]:
         """Yield the searches to make, from the smallest size upwards.
 
         `hint` has the sizes of a counterexample to induction, if one is known. A large hint comes
         first, because the proof works for fewer members.
         """
-        seconds, is_sliced = SHARE * self._seconds, self._model.slice is not None
+        is_sliced = self._model.slice is not None
         remaining, first_half = countdown(seconds), countdown(seconds / 2)
         small = self._probed if is_sliced else self._searched
         larger = self._probed if is_sliced else self._solved
@@ -126,7 +118,7 @@ class SizeSearch:
         return Result(query, replace(found, trace=trace, shortest=not trace.steps), 0.0, {})
 
     def _searched(
-        self, method: str, row: _Row, remaining: _Clock, calls: int = _MOST_CALLS
+        self, method: str, row: _Row, remaining: Remaining, calls: int = _MOST_CALLS
     ) -> Refuted | None:
         if row not in self._checkers:
             self._checkers[row] = PythonChecker(self._model.at(self._sizes(row)), self._methods, ())
@@ -137,21 +129,20 @@ class SizeSearch:
         found = self._checkers[row].verdict(method)
         return found if isinstance(found, Refuted) else None
 
-    def _probed(self, method: str, row: _Row, remaining: _Clock) -> Refuted | None:
+    def _probed(self, method: str, row: _Row, remaining: Remaining) -> Refuted | None:
         """Search a spec that is not compiled, for which calls are slow and no solver can help."""
         is_small, is_uniform = max(row) in SMALL_SIZES, len({*row}) == 1
         calls = _PROBING if is_small and is_uniform else _BRIEFLY
-        seconds = self._seconds * calls * _SHARE_PER_CALL
-        is_new = row not in self._probed_rows
-        self._probed_rows.add(row)
-        if is_new and remaining() > 0:
+        seconds = self._clock.share(SHARE, self._clock.limit * calls * _SHARE_PER_CALL)
+        if row not in self._probed_rows and remaining() > 0:
+            self._probed_rows.add(row)
             self._searched(method, row, countdown(seconds / 2), calls)
             self._checkers[row].walk_briefly(countdown(seconds / (2 if is_small else 1)))
             if is_small:  # With many members, symmetry costs more time than it saves.
                 self._checkers[row].guess_briefly(countdown(seconds / 2), calls)
         return self._searched(method, row, remaining, 0)
 
-    def _solved(self, method: str, row: _Row, remaining: _Clock) -> Refuted | None:
+    def _solved(self, method: str, row: _Row, remaining: Remaining) -> Refuted | None:
         """Ask the symbolic engines, since a brief search of a large size stays too shallow."""
         if remaining() <= 0:
             return None
@@ -192,7 +183,7 @@ class SizeSearch:
         return SizesSearched(result.reason, result.answer.engine, free, complete_to, brief)
 
 
-def _has_few_starts(python: PythonModel, most: int, remaining: _Clock) -> bool:
+def _has_few_starts(python: PythonModel, most: int, remaining: Remaining) -> bool:
     """A search lists all initial states at once, and `q.choose` can give exponentially many."""
     if python.ways_to_start > most:
         return False

@@ -4,15 +4,16 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.checker.claim import Claim
-from quorate.checker.deciding.accept import objection_to
+from quorate.checker.deciding.accept import objection_to, objection_to_search
 from quorate.checker.model import Model
 from quorate.checker.query import NeverHappens, ProofFound, Query
 from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.files import SpecScenario
-from quorate.checker.specs.model import SpecModel
+from quorate.errors import EvidenceError
 from quorate.evidence.translation.agreement import Disagreement
 from quorate.spec.instance import SpecInstance
 from quorate.system import HoldsTo, Unknown
+from quorate.system.cpu_time import METER
 
 
 @dataclass(frozen=True)
@@ -24,10 +25,11 @@ class Withdrawn(Unknown):
 class TranslationCheck:
     """Passes on the results of one batch, and remembers the first `disagreement` with CPython.
 
-    `begins` restarts the time limit of a query, which the comparison does not count towards.
+    The comparison does a fixed amount of work, which does not count towards the time limit. It
+    calls `on_work` meanwhile, so that its process is not taken for one that hangs.
     """
 
-    begins: Callable[[], object]
+    on_work: Callable[[], object]
     disagreement: str = ""
 
     def noted(self, result: Result) -> Result:
@@ -38,10 +40,20 @@ class TranslationCheck:
         """Return the result, unless it is a proof about a model that fails the comparison."""
         if not isinstance(result.answer, ProofFound | NeverHappens):
             return self.noted(result)
-        objection = objection_to(model, self.begins)
+        with METER.refunding():
+            objection = self._remembered(objection_to(model, self.on_work))
+        return _withdrawn(result, str(objection)) if objection else result
+
+    def confirms_slice(self, scenario: SpecScenario) -> bool:
+        """Whether a search may rely on the slice of a spec for order and symmetry."""
+        with METER.refunding():
+            objection = objection_to_search(scenario.ungrounded_model, self.on_work)
+        return self._remembered(objection) is None
+
+    def _remembered(self, objection: EvidenceError | None) -> EvidenceError | None:
         if isinstance(objection, Disagreement):
             self.disagreement = self.disagreement or str(objection)
-        return _withdrawn(result, str(objection)) if objection else result
+        return objection
 
 
 def _withdrawn(result: Result, reason: str) -> Result:
@@ -59,7 +71,7 @@ def left_for_search(results: Sequence[Result]) -> dict[Query, str]:
         old.query: new.disagreement
         for old, new in zip(results, without_mistranslated(results), strict=True)
         if isinstance(old.answer, ProofFound) and isinstance(new.answer, Withdrawn)
-        if isinstance(old.claim.scenario, SpecScenario) and isinstance(old.query.model(), SpecModel)
+        if isinstance(old.claim.scenario, SpecScenario) and not old.claim.scenario.is_for_any_size
     }
 
 
@@ -73,8 +85,7 @@ def without_mistranslated(results: Sequence[Result]) -> Sequence[Result]:
             return result
         result = replace(result, disagreement=disagreement, certificate={}, induction=None)
         match result.answer:
-            # Only the compiler vouches for the symmetry of a spec.
-            case ProofFound(states=int(), symmetry=False):
+            case ProofFound(relies_on_compiler=False):
                 return result
             case ProofFound() | NeverHappens() | HoldsTo() | Withdrawn():
                 return _withdrawn(result, disagreement)

@@ -1,9 +1,8 @@
 """Decides a spec that runs in CPython at one size, by the explicit search or else by invariants.
 
-The search gets all its time first, unless the state seems to grow without end.
+The search gets most of the time first, unless the state seems to grow without end.
 """
 
-import time
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 
@@ -14,6 +13,7 @@ from quorate.checker.results import Result
 from quorate.checker.specs.claims import spec_claim
 from quorate.checker.specs.explicit_batch import (
     CHECKING,
+    MOST,
     SHARE,
     ExplicitBatch,
     finished,
@@ -29,8 +29,9 @@ from quorate.checker.specs.translations import Withdrawn
 from quorate.engines.spec_search.search import ENGINE
 from quorate.spec.debugger import NO_ERRORS
 from quorate.system import Unknown
-from quorate.system.cpu_time import countdown
 
+_BEFORE_SHORT_TIMERS, _FOR_SHORT_TIMERS = 5000, 3.0
+"""The calls of a search after which it is tried with shorter timers, and the seconds for that."""
 _BEFORE_INVARIANTS = 25_000
 """The calls of a search after which it is worth asking whether the state grows without end."""
 
@@ -48,31 +49,36 @@ class UngroundedBatch:
     """The queries for which an earlier run has left a hint."""
 
     def decide(self, query: Query) -> Result:
-        started = time.monotonic()
-        return finished(self._decided(query), started)
+        return finished(self._decided(query))
 
     def _decided(self, query: Query) -> Result:
         scenario, search, proof = self.scenario, self.search, None
+        clock = search.clock
         if (recalled := self._from_hints(query)) and not recalled.is_undecided:
             return recalled
-        if is_endless := self._seems_endless(_BEFORE_INVARIANTS):
-            if not (result := search.result(query)).is_undecided:
-                return result
-            if race := self._after_waiting(query, search.seconds / 20):
+        is_endless = self._seems_endless(_BEFORE_INVARIANTS)
+        if not (result := search.result(query)).is_undecided:
+            return result
+        if is_endless:
+            if race := self._after_waiting(query, clock.share(1 / 15)):
                 return race
             proof = recalled or self._first_proof(query)
             if proof and not proof.is_undecided:
                 return proof
-        if race := self._after_waiting(query, search.seconds / 4):
+        if race := self._after_waiting(query, clock.share(1 / 4)):
             return race
         if is_endless and query.expectation is Expectation.OPEN:
             # A warning is not worth the whole search.
             return proof if proof and query.claim.is_warning else result
-        result = search.searched_up_to(query, search.seconds, walks=True)
+        should_hold = query.expectation is Expectation.HOLDS
+        may_prove = should_hold and scenario.ungrounded_model.can_prove(method_of(query))
+        result = search.searched_up_to(
+            query, clock.limit, share=MOST if may_prove else 1, walks=True
+        )
         if not (is_open(result) and search.python.has_run_out):
             return result
         if proof is None or scenario.general_model:
-            proof = self._by_invariants(query, scenario.ungrounded_model, search.seconds / 4)
+            proof = self._by_invariants(query, scenario.ungrounded_model, MOST)
         return self._combined(result, proof) if proof else result
 
     def _after_waiting(self, query: Query, seconds: float) -> Result | None:
@@ -81,10 +87,12 @@ class UngroundedBatch:
         instance = self.scenario.instance
         if not (instance.clock or instance.free) or query.claim.is_warning:
             return None
+        if search.clock.is_hurried:
+            return None
         if not (found := search.searched_up_to(query, min(1.0, seconds / 2))).is_undecided:
             return found
-        search.begins()
-        refuted = refuted_in_slots(search.python.model, method_of(query), countdown(seconds))
+        remaining = search.clock.counting(SHARE, seconds)
+        refuted = refuted_in_slots(search.python.model, method_of(query), remaining)
         return Result(query, refuted, 0.0, {}) if refuted else None
 
     def _from_hints(self, query: Query) -> Result | None:
@@ -101,8 +109,12 @@ class UngroundedBatch:
             return False
         python = self.search.python
         if calls not in self._grows_after:
-            self.search.begins()
-            python.search(countdown(self.search.seconds / 16), calls)
+            clock = self.search.clock
+            if self.scenario.instance.clock and calls > _BEFORE_SHORT_TIMERS:
+                python.search(clock.counting(1 / 8), _BEFORE_SHORT_TIMERS)
+                python.guess_with_short_timers(clock.counting(1 / 2, _FOR_SHORT_TIMERS))
+            if not python.has_failure():
+                python.search(clock.counting(1 / 8), calls)
             self._grows_after[calls] = python.seems_endless()
         return self._grows_after[calls] and python.has_run_out
 
@@ -112,23 +124,20 @@ class UngroundedBatch:
             proof = without_deadlock(query, model.whole_spec, model.fixed)
             return proof and self.search.translations.applied_to(proof, model)
         easiest = self.scenario.general_model or model
-        return self._by_invariants(query, easiest, SHARE * self.search.seconds)
+        return self._by_invariants(query, easiest, SHARE)
 
-    def _by_invariants(
-        self, query: Query, model: AnySizeSpecModel, seconds: float
-    ) -> Result | None:
+    def _by_invariants(self, query: Query, model: AnySizeSpecModel, share: float) -> Result | None:
         if not model.can_prove(method_of(query)):
             return None
-        self.search.begins()
-        result = self.prove(query, model, seconds)
+        clock = self.search.clock
+        result = self.prove(query, model, clock.share(share))
         if result.is_undecided or method_of(query) == NO_ERRORS:
             return result
         # The system lacks each step in which the compiler suspects an error. A search that finds no
         # error in CPython would not show that no such step exists.
         if model not in self._error_proofs:
-            self.search.begins()
             no_errors = Query(spec_claim(self.scenario, NO_ERRORS), QueryKind.CLAIM)
-            self._error_proofs[model] = self.prove(no_errors, model, seconds)
+            self._error_proofs[model] = self.prove(no_errors, model, clock.share(share))
         errors = self._error_proofs[model]
         return Result(query, errors.answer, 0.0, {}) if errors.is_undecided else result
 
@@ -139,8 +148,7 @@ class UngroundedBatch:
         model = self.scenario.ungrounded_model
         if model.whole_spec is None:
             return searched
-        self.search.begins()
         answer = Unknown(f"{searched.reason}. In addition, {proof.reason}", ENGINE)
         return with_failed_step(
-            replace(searched, answer=answer), model.whole_spec, model.fixed, self.search.seconds
+            replace(searched, answer=answer), model.whole_spec, model.fixed, self.search.clock
         )

@@ -6,6 +6,7 @@ from contextlib import suppress
 from itertools import islice
 from random import Random
 
+from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.search import ENGINE, Found, properties_for
 from quorate.engines.spec_search.walks import Walks
 from quorate.errors import InputError
@@ -34,10 +35,14 @@ class Walker:
     `refusal` is what a complete search would have refused about a state that a walk has reached.
     """
 
-    def __init__(
-        self, instance: SpecInstance, wanted: Collection[str], *, is_compiled: bool
-    ) -> None:
-        self._walks = Walks(instance, properties_for(instance, wanted), is_compiled=is_compiled)
+    def __init__(self, model: PythonModel, wanted: Collection[str]) -> None:
+        instance = model.instance
+        self._walks = Walks(
+            instance,
+            properties_for(instance, wanted),
+            is_compiled=model.is_compiled,
+            order_free=model.order_free,
+        )
         self._starts = [*islice(Interpreter(instance).initial_states(), MOST_LISTED)]
         self._random = Random(0)
         self.found: dict[str, Found] = {}

@@ -35,6 +35,7 @@ from quorate.spec.language import MEMBERS, AtCapacity, Disabled, Role
 from quorate.spec.network import Network
 from quorate.spec.order import watch
 from quorate.spec.order.runs import RUN, Orders, Run
+from quorate.spec.order.watching import Watch
 from quorate.spec.types import copied
 from quorate.spec.values import call as call_text
 
@@ -87,9 +88,11 @@ _Leaves: TypeAlias = list[tuple[Call, Leaf]]
 
 class Calls:
     """The attributes in `whole` are one field each. With `checks_order`, a call is made again
-    with its sets and dicts in every order, and must have the same result; `keeps_order` is as for
-    `Numbering`. If it `reads_all`, no attribute waits for its first use. `shared` are the ids of
-    the changeable objects outside the state. Raises `InputError` for what a state cannot represent.
+    with its sets and dicts in every order, and must have the same result. The methods in
+    `order_free` are exempt, unless the state `keeps_order`, as for `Numbering`.
+
+    If it `reads_all`, no attribute waits for its first use. `shared` are the ids of the changeable
+    objects outside the state. Raises `InputError` for what a state cannot represent.
     """
 
     def __init__(
@@ -98,6 +101,7 @@ class Calls:
         whole: Collection[str] = (),
         *,
         checks_order: bool,
+        order_free: Collection[str] = (),
         keeps_order: bool = False,
         reads_all: bool = False,
         shared: Collection[int] = (),
@@ -107,6 +111,7 @@ class Calls:
         if self._orders:
             keeps_order |= self._orders.program.hooks.misses_loops
             self._orders.keeps_order = keeps_order
+        self._order_free = () if keeps_order else order_free
         self.instance, self.numbering = instance, Numbering(keeps_order=keeps_order)
         self._shared, self._reads_all = set(shared), reads_all
         self._after_call = after_call
@@ -122,6 +127,7 @@ class Calls:
         """The methods that may need several runs, for their picks or for orders of sets."""
         self._context, self._for_property, self._for_step = (self._new_context() for _ in range(3))
         self._for_step.run(expect_no_picks)
+        self._unwatched = self._for_property.copy(), self._for_step.copy()
         self._watch_single_runs()
         self.repeats = 0
         """The number of runs for other orders of sets, and for candidate initial states."""
@@ -279,10 +285,12 @@ class Calls:
         read = self._before.read = self._after.read = {}
         self._before.state, self._after.state = state, after
         # Some calls are repeated in any case, to notice a result that varies.
-        is_due = self._orders and (self.count <= _ALWAYS_REPEATED or self.count % _SELDOM == 0)
-        leaves = None if is_due or call.method.name in self._branching else self._run_once(call)
+        name = call.method.name
+        orders = None if name in self._order_free else self._orders
+        is_due = orders and (self.count <= _ALWAYS_REPEATED or self.count % _SELDOM == 0)
+        leaves = None if is_due or name in self._branching else self._run_once(call, orders)
         if leaves is None:
-            leaves = self._context.run(self._run, call)
+            leaves = self._context.run(self._run, call, orders)
         if is_due:
             self._context.run(self._repeat, call, leaves)
         self.count += 1
@@ -298,18 +306,20 @@ class Calls:
             path = tuple(dict.fromkeys(known + path))
         return call, leaves, path
 
-    def _run_once(self, call: Call) -> _Leaves | None:
+    def _run_once(self, call: Call, orders: Watch | None) -> _Leaves | None:
         """Take a shortcut for the usual call. Return None if one run turns out not to be enough."""
         run = self._single_run
-        if self._orders:
-            self._orders.program.install()
+        for_property, for_step = self._unwatched
+        if orders:
+            for_property, for_step = self._for_property, self._for_step
+            orders.program.install()
             run.due.clear()
             run.loose_keys.clear()
         try:
             if call.method.role in _STEPS:
-                leaf = self._for_step.run(self._step, call)
+                leaf = for_step.run(self._step, call)
             else:
-                leaf = self._for_property.run(self._truth, call)
+                leaf = for_property.run(self._truth, call)
             if not (run.failed or run.reordered or run.refusal):
                 return [] if leaf is None else [(call, leaf)]
         except WouldChoose:
@@ -320,10 +330,10 @@ class Calls:
         self._watch_single_runs()
         return None
 
-    def _run(self, call: Call, *, reorders: bool = True) -> _Leaves:
+    def _run(self, call: Call, orders: Orders | None) -> _Leaves:
         run = partial(self._step if call.method.role in _STEPS else self._truth, call)
-        if reorders and self._orders:
-            run = partial(self._in_any_set_order, self._orders, call, run)
+        if orders:
+            run = partial(self._in_any_set_order, orders, call, run)
         if call.method.role not in _STEPS:
             return [(call, run())]
         leaves = []
@@ -349,7 +359,7 @@ class Calls:
     def _repeat(self, call: Call, leaves: _Leaves) -> None:
         """Repeat a call, and refuse a result that varies."""
         noted = self._before.read.copy()
-        pairs = zip_longest(leaves, self._run(call, reorders=False), fillvalue=(None, None))
+        pairs = zip_longest(leaves, self._run(call, None), fillvalue=(None, None))
         if self._orders and self._was_reordered:
             self._orders.clear_caches()
         if not all(a is b and self._agree(call, x, y) for (a, x), (b, y) in pairs):

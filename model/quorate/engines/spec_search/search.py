@@ -21,6 +21,7 @@ from quorate.spec.interpreter import Arguments
 from quorate.spec.language import LIVENESS, Role
 from quorate.spec.liveness import Edge, Lasso, StateGraph
 from quorate.spec.order.runs import OrderMatters
+from quorate.spec.order.watching import remove_hooks
 
 if TYPE_CHECKING:
     from quorate.engines.spec_search.blocks import Blocks, StateTable
@@ -58,7 +59,7 @@ class Search:
     """Looks for a run for each of the `wanted`: a property that is refuted, a `sometimes` that is
     reached, an action that happens, a `TRIGGER`, `NO_ERRORS` or `NO_DEADLOCK`. A spec that
     `is_compiled` is known to depend on its state alone; if it `is_symmetric`, it treats members
-    alike.
+    alike. The methods in `order_free` are known not to depend on the order of a set.
 
     Raises `InputError` for a spec whose meaning the search would not keep.
     """
@@ -70,11 +71,15 @@ class Search:
         *,
         is_compiled: bool = False,
         is_symmetric: bool = False,
+        order_free: Collection[str] = (),
     ) -> None:
         self._instance, self._wanted, self._is_compiled = instance, set(wanted), is_compiled
         # A graph shows each state with its own history.
         self._setup = Setup(
-            instance, is_compiled=is_compiled, keeps_histories=EVERY_STATE in wanted
+            instance,
+            is_compiled=is_compiled,
+            order_free=order_free,
+            keeps_histories=EVERY_STATE in wanted,
         )
         self._liveness = [m for m in instance.with_role(*LIVENESS) if m.name in wanted]
         # A loop among representatives need not be one of the spec, or be fair.
@@ -143,6 +148,11 @@ class Search:
         return self.calls.count // 2 + (self.done - cheap + self.calls.repeats) // 4 + cheap // 64
 
     @property
+    def runs(self) -> int:
+        """How often the spec's methods have run."""
+        return self.calls.count // 2 + self.calls.repeats
+
+    @property
     def is_complete(self) -> bool:
         return self.done == len(self.states) > 0
 
@@ -209,6 +219,8 @@ class Search:
             self._next_look = work + _BETWEEN_LOOKS
             if not self._may_go_on():
                 raise TimeoutError
+            if self._is_compiled:
+                remove_hooks()
 
     def _add(self, state: State, parent: int) -> None:
         self._numbers[state] = len(self._listed)

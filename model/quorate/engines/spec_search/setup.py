@@ -1,7 +1,7 @@
 """Decides which shortcuts the calls of a spec may take, and checks that they were justified."""
 
 import gc
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 
 from quorate.engines.spec_search.calls import Calls
@@ -22,9 +22,14 @@ class Setup:
     """
 
     def __init__(
-        self, instance: SpecInstance, *, is_compiled: bool, keeps_histories: bool = False
+        self,
+        instance: SpecInstance,
+        *,
+        is_compiled: bool,
+        order_free: Collection[str] = (),
+        keeps_histories: bool = False,
     ) -> None:
-        self._instance = instance
+        self._instance, self._order_free = instance, order_free
         self._globals = None if is_compiled else Globals(instance)
         used = used_whole(instance.spec)
         self._reads_all = EVERY in used and not is_compiled
@@ -48,6 +53,7 @@ class Setup:
             self._instance,
             self._whole,
             checks_order=self._globals is not None,
+            order_free=self._order_free,
             keeps_order=self._keeps_order,
             reads_all=self._reads_all,
             shared=self._globals.changeable if self._globals else (),

@@ -27,6 +27,8 @@ Walks store few states, so they can afford more keys, and thus wider states, tha
 _REMEMBERED_STATES = 65_536
 _FIRST_STEPS, _STEPS_PER_STEP = 5000, 20
 """How many steps may be computed at first, and for each step that is taken."""
+RETRIES = 5
+"""For each step of its length, a walk may take back so many steps that violate a constraint."""
 _SHORTENING_WORK = 200_000
 _BETWEEN_REFRESHES, _BETWEEN_CLOCK_READINGS = 1000, 8
 _RAISES, _ACTION = Outcome.RAISES, Role.ACTION
@@ -44,6 +46,8 @@ class Walk:
     start: SpecState
     steps: list[Call]
     shown: set[str]
+    is_cut: bool = False
+    """Whether the walk has ended early, because its steps kept violating a constraint."""
 
 
 @dataclass(slots=True)
@@ -72,6 +76,7 @@ class Walks:
         properties: Sequence[Method],
         *,
         is_compiled: bool,
+        order_free: Collection[str] = (),
         may_give_up: bool = False,
     ) -> None:
         self._may_give_up = may_give_up
@@ -79,7 +84,7 @@ class Walks:
         self._actions = instance.actions
         self._faults = {n for n, action in enumerate(self._actions) if action.role is Role.FAULT}
         self._untried = dict.fromkeys(range(len(self._actions)))
-        self._setup = Setup(instance, is_compiled=is_compiled)
+        self._setup = Setup(instance, is_compiled=is_compiled, order_free=order_free)
         self.guarded = self._setup.guarded
         self._followed = 0
         self._begin()
@@ -137,6 +142,7 @@ class Walks:
         shown = set(here.shown)
         weights = Weights(self._actions, random)
         steps: list[Call] = []
+        retries = RETRIES * length
         while len(steps) < length and wanted.isdisjoint(shown) and here.is_within:
             if (
                 deadline
@@ -160,13 +166,16 @@ class Walks:
             shown.add(call.method.name)
             if not self._rules.of_steps.is_empty:
                 shown.update(self._rules.of_steps.results(here.state, after))
-            here = self._visit(after)
+            before, here = here, self._visit(after)
             if here.shown:
                 shown.update(here.shown)
+            if not here.is_within and retries and wanted.isdisjoint(shown):
+                here, retries = before, retries - 1
+                steps.pop()
         has_open_end = len(steps) == length and wanted.isdisjoint(shown) and here.is_within
         if has_open_end and NO_DEADLOCK in wanted and self._is_deadlock(here, None):
             shown.add(NO_DEADLOCK)
-        return Walk(start, steps, shown)
+        return Walk(start, steps, shown, is_cut=not here.is_within and wanted.isdisjoint(shown))
 
     def _is_deadlock(self, here: _Visited, chosen: Step | None) -> bool:
         if chosen and chosen[0].method.role is _ACTION:

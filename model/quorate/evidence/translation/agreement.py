@@ -61,7 +61,8 @@ class Disagreement(EvidenceError):
 class Translation:
     """The `system` of a proof, with the compiled `spec` or `slice` that it was taken from.
 
-    If the proof is about the system's `grounding`, that is compared too.
+    If the proof is about the system's `grounding`, that is compared too. If it `is_for_search`,
+    only the slice's order-free methods matter.
     """
 
     spec: CompiledSpec
@@ -69,6 +70,7 @@ class Translation:
     slice: Slice | None = None
     grounding: Grounding | None = None
     is_for_errors: bool = False
+    is_for_search: bool = False
 
     @cached_property
     def is_whole(self) -> bool:

@@ -26,7 +26,7 @@ def check_backend(translation: Translation, agreements: Sequence[Agreement]) -> 
     if translation.grounding:
         for at in (at for at in agreements if at.python.sizes == translation.fixed):
             _check_grounding(at, translation.grounding)
-    elif agreements:
+    elif agreements and not translation.is_for_search:
         _check_smt(min(agreements[:2], key=lambda at: sum(at.python.sizes.values())))
 
 

@@ -117,6 +117,9 @@ class _Exploration:
         self._init = self._inits[-1] if self._inits else _NO_INIT
         others = instance.with_role(*{*Role} - {Role.INIT, Role.EACH_STEP})
         self._methods = [method for method in others if method.name not in self._spec.uncompiled]
+        if translation.is_for_search and translation.slice:
+            order_free = translation.slice.order_free
+            self._methods = [method for method in self._methods if method.name in order_free]
         self._goals = {m.name: [*self._goals_of(m)] for m in (self._init, *self._methods)}
 
     def run(self) -> None:
@@ -130,6 +133,10 @@ class _Exploration:
         self._wander([goal for goal in goals if goal.is_required and not goal.witnesses])
         for goal in (goal for goal in missed if not goal.witnesses):
             self._try_multiples(goal)
+        if self._translation.is_for_search:
+            # The search evaluates each condition in CPython, so their boundaries do not matter.
+            self._refuse_unseen(missed)
+            return
         most_work = self._work() + 2 * work
         for goal in self._random.sample(goals, len(goals)):
             self._cover(goal, self._work() + work if goal.is_required else most_work)
@@ -137,12 +144,15 @@ class _Exploration:
         self._on_work()
         check_backend(self._translation, agreements)
         self._on_work()
-        for goal in (goal for goal in missed if not goal.witnesses):
-            raise NotCompared(goal.method.name, place_in(self._spec.instance, goal.method.name))
+        self._refuse_unseen(missed)
         for method in (self._init, *self._methods):
             with suppress(RecursionError):
                 self._try_boundaries(method)
         self._on_work()
+
+    def _refuse_unseen(self, goals: Sequence[_Goal]) -> None:
+        for goal in (goal for goal in goals if not goal.witnesses):
+            raise NotCompared(goal.method.name, place_in(self._spec.instance, goal.method.name))
 
     def _work(self) -> int:
         return sum(at.work for at in self._agreements.values() if at)

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from quorate.checker.deciding.any_size import INDUCTION
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.query import ProofFound, SizesSearched
+from quorate.checker.query import LeftUndecided, ProofFound, SizesSearched
 from quorate.checker.results import InductionCounterexample, Mark, Result
 from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.files import SpecScenario, sizes_in_words
@@ -245,7 +245,8 @@ def _unseen_results(results: Sequence[Result]) -> list[Result]:
     if any(result.claim.name == NO_ERRORS and result.trace is not None for result in results):
         return []  # A step that raises an error does not count as taken.
     has_run = any(result.trace is not None for result in results)
-    return [r for r in results if _is_unseen(r) and (has_run or not r.is_undecided)]
+    unseen = (r for r in results if _is_unseen(r) and not isinstance(r.answer, LeftUndecided))
+    return [result for result in unseen if has_run or not result.is_undecided]
 
 
 def _may_be_shorter(result: Result) -> bool:
@@ -296,22 +297,19 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
             "A variant with violates= is checked at its first size only. If its bug needs more "
             "members, use --size, or remove violates= to search the other sizes."
         )
-    if scenario.not_compiled and not is_broken:
-        has_any_size = any(scenario_of(result).is_for_any_size for result in results)
-        is_undecided = any(result.is_promised and result.is_undecided for result in results)
-        if not has_any_size and (scenario.sizes or is_undecided) and not _is_own_slice(scenario):
-            proof = "for any size" if scenario.sizes else "by invariants"
-            first, *others = _blockers(scenario) or [_spelt(scenario.not_compiled)]
-            yield f"Checked as plain Python. A proof {proof} needs a change: {first}."
-            yield from (f"{_NOT_COMPILED}{blocker}." for blocker in others)
+    has_any_size = any(scenario_of(result).is_for_any_size for result in results)
+    has_failure = any(result.as_expected is False for result in results)
+    is_undecided = any(result.is_promised and result.is_undecided for result in results)
+    if is_undecided and not (is_broken or has_any_size or has_failure) and scenario.not_compiled:
+        # Only a spec that the compiler accepts, but that is too large to ground, has no slice.
+        causes = _blockers(scenario) if scenario.slice else [_spelt(scenario.not_compiled)]
+        for first in causes[:1]:
+            yield f"Checked as plain Python. A proof by invariants needs a change: {first}."
+        yield from (f"{_NOT_COMPILED}{blocker}." for blocker in causes[1:])
 
 
 def _spelt(refusal: NotCompiled) -> str:
     return f"{refusal.place.relative()}: {refusal.reason}"
-
-
-def _is_own_slice(scenario: SpecScenario) -> bool:
-    return scenario.slice is not None and scenario.slice.is_whole
 
 
 def _blockers(scenario: SpecScenario) -> list[str]:
@@ -451,6 +449,8 @@ def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
             yield _finding(Mark.UNKNOWN, f"{reason}.", same)
             continue
         names = enumerated([f"{result.claim.name}{_sizes([result])}" for result in same])
+        if isinstance(same[0].answer, LeftUndecided):
+            names = enumerated([*dict.fromkeys(result.claim.name for result in same)])
         finding = _finding(Mark.UNKNOWN, f"{names}: {reason}.", same)
         if any(scenario_of(r).is_for_any_size and r.answer.engine == INDUCTION for r in same):
             hint = (

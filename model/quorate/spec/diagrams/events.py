@@ -169,6 +169,9 @@ class _Recording(Interpreter):
 
     def _object(self, state: SpecState) -> Any:
         spec = super()._object(state)
+        # A step is repeated for other orders of its sets, and only one run should be recorded.
+        self.sent.clear()
+        self.received.clear()
 
         def send(message: Any) -> None:
             Network.send(spec, message)

@@ -78,6 +78,13 @@ class _Program:
                 cached.cache_clear()
             _Program._installed = self
 
+    @classmethod
+    def uninstall(cls) -> None:
+        if cls._installed:
+            for function in cls._installed._codes:
+                function.__code__ = WRITTEN[function]
+            cls._installed = None
+
     def _caches(self) -> Iterator[Any]:
         values = [value for function in self._trees for _, value in named_by(function)]
         for scope in self._sources.scopes.values():
@@ -208,6 +215,11 @@ def watch(instance: SpecInstance) -> Watch:
         setattr(instance.spec, _WATCH, Watch(program))
     program.install()
     return Watch(program)
+
+
+def remove_hooks() -> None:
+    """Let a spec's functions run at full speed, until the next call whose order is checked."""
+    _Program.uninstall()
 
 
 def order_doubt(instance: SpecInstance, *, of_failure: bool = False) -> str:

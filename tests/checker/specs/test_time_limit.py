@@ -1,0 +1,132 @@
+"""One time limit covers all sizes and engines of a property, and a failure ends the wait."""
+
+import time
+from pathlib import Path
+
+import pytest
+
+import quorate as q
+from quorate.checker.deciding.clock import AFTER_FAILURE, ALLOWANCE, Clock
+from quorate.checker.progress import Progress
+from quorate.checker.query import LeftUndecided, Query, QueryKind
+from quorate.checker.results import Result
+from quorate.checker.specs.files import Settings, spec_claims
+from quorate.checker.specs.time_shares import with_shares
+from quorate.system import Refuted, Trace, Unknown
+from quorate.system.cpu_time import METER
+from tests.cli.running import quorate
+
+LEASE = Path(__file__).parents[3] / "benchmarks" / "specs" / "lease_transfer.py"
+
+
+class Node(q.Sort):
+    sizes = (2, 3, 4, q.ANY)
+
+
+class Lamps(q.Spec):
+    lit: set[Node] = set()
+
+    @q.action
+    def light(self, node: Node):
+        self.lit.add(node)
+
+    @q.always
+    def few(self):
+        return len(self.lit) < 2
+
+    @q.always
+    def counted(self):
+        return len(self.lit) >= 0
+
+
+@pytest.fixture
+def spend(monkeypatch):
+    now = [0.0]
+    monkeypatch.setattr(time, "process_time", lambda: now[0])
+    monkeypatch.setattr(METER, "_correction", 0.0)
+    return lambda seconds: now.append(now.pop() + seconds)
+
+
+def test_a_phase_passes_on_what_it_does_not_use(spend):
+    clock = Clock(60)
+    with clock.turn(clock.share(1 / 2)):
+        spend(10)
+        assert clock.remaining() == 20
+    assert (clock.remaining(), clock.share(1 / 2), clock.share(1 / 2, 4)) == (50, 25, 4)
+    spend(51)
+    assert (clock.share(1), clock.for_checking()) == (0, ALLOWANCE - 1)
+
+
+def test_other_processes_are_charged_and_the_comparison_is_not(spend):
+    clock = Clock(60)
+    METER.charge(20)
+    with METER.refunding():
+        spend(7)
+    assert (clock.used(), clock.remaining()) == (20, 40)
+
+
+def test_hurrying_never_adds_time(spend):
+    clock = Clock(60)
+    clock.hurry()
+    spend(1)
+    clock.hurry()
+    assert clock.remaining() == AFTER_FAILURE - 1
+
+
+def sizes_of(name):
+    claims = (claim for claim in spec_claims(Lamps, Settings()) if claim.name == name)
+    return [Query(claim, QueryKind.CLAIM) for claim in claims]
+
+
+def test_the_sizes_of_a_property_share_its_limit():
+    first, *larger, general = sizes_of("counted")
+
+    def used(query, seconds):
+        return Result(query, Unknown("", ""), 0, {}, cpu_seconds=seconds)
+
+    (first,) = with_shares([first], [], [*larger, general], 60)
+    answered = [used(first, 12)]
+    (general,) = with_shares([general], answered, larger, 60)
+    answered.append(used(general, 1000))
+    larger = with_shares(larger, answered, [], 60)
+    shares = [query.share for query in (first, general, *larger)]
+    assert shares == pytest.approx([0.75, 0.4, 0.2, 0.2])
+
+
+def test_only_the_other_properties_follow_a_failure():
+    failure = Result(sizes_of("few")[0], Refuted(Trace({}), "", shortest=True), 0, {})
+    later = [sizes_of("few")[1], sizes_of("counted")[1]]
+    assert [own.follows_failure for own in with_shares(later, [failure], [], 60)] == [False, True]
+
+
+def test_the_progress_line_names_a_failure_at_once():
+    lines = []
+    progress = Progress(lines.append, total=3, done=1, started=time.monotonic() - 5)
+    progress.refuted(sizes_of("few")[0])
+    assert lines[0].startswith("few is REFUTED; 1 of 3 queries")
+
+
+@pytest.mark.slow
+def test_an_undecided_property_stays_within_the_limit():
+    report = q.check(LEASE, claims="lease-is-exclusive", limits=q.Limits(3))
+    assert [result.is_undecided for result in report.results] == [True, True]
+    assert sum(result.cpu_seconds for result in report.results) < 3 + 5
+
+
+@pytest.mark.slow
+def test_a_failure_leaves_the_other_properties_little_time():
+    report = q.check(LEASE.with_name("empty_heartbeat.py"), constants={"bug": True})
+    failure, *others = (result for result in report.results if result.is_promised)
+    assert len(failure.counterexample) == 9
+    assert {type(result.answer) for result in others} == {LeftUndecided}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("timeout", "lease"), [(10, 9), (3000, 2900)])
+def test_a_race_is_found_with_short_timers_and_shown_with_the_real_ones(timeout, lease):
+    timers = f"--const=election_timeout={timeout}", f"--const=lease={lease}"
+    result = quorate("check", LEASE, "--const=bug=True", "--size=Node=3", *timers)
+    assert result.returncode == 1
+    assert f"tick(), {timeout} times" in result.stdout
+    assert result.stdout.count("receives TimeoutNow") == 1
+    assert "was not seen to happen" not in result.stdout
