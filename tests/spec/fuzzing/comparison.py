@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from unittest.mock import patch
 
 import quorate as q
 from quorate.analysis.inputs import read_inputs
@@ -14,6 +15,7 @@ from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.parallel.run import InProcessLimits
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.selection import Selection
+from quorate.checker.specs import python_checker
 from quorate.checker.specs.files import Settings
 from quorate.checker.specs.other_sizes import sizes_of
 from tests.spec.fuzzing.reference.properties import verdicts
@@ -51,7 +53,10 @@ def _check_any_size(path):
 
 
 def _check_fixed_size(path):
-    return q.check(path, limits=InProcessLimits(2)).results
+    """Generated specs are small, so half of them are made to rely on their slice at once."""
+    runs = 0 if path.stat().st_size % 2 else python_checker.BEFORE_COMPILING
+    with patch.object(python_checker, "BEFORE_COMPILING", runs):
+        return q.check(path, limits=InProcessLimits(2)).results
 
 
 class Comparison:

@@ -145,8 +145,9 @@ class PythonChecker:
 
     def _compile(self) -> None:
         self._may_compile = False
-        if (slice_ := sliced(self.model.source, ())) and slice_.order_free:
-            self._begin(self.model.relying_on(slice_))
+        with suppress(InputError, RecursionError):  # The plain search needs no slice.
+            if (slice_ := sliced(self.model.source, ())) and slice_.order_free:
+                self._begin(self.model.relying_on(slice_))
 
     def _has_relied_on_wrong_slice(self) -> bool:
         assert self._search is not None

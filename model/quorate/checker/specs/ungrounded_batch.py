@@ -45,6 +45,7 @@ class UngroundedBatch:
     prove: Callable[[Query, AnySizeSpecModel, float], Result]
     _error_proofs: dict[AnySizeModel, Result] = field(default_factory=dict)
     _grows_after: dict[int, bool] = field(default_factory=dict)
+    _has_tried_short_timers: bool = False
     hinted: Collection[Query] = field(default=(), kw_only=True)
     """The queries for which an earlier run has left a hint."""
 
@@ -56,6 +57,7 @@ class UngroundedBatch:
         clock = search.clock
         if (recalled := self._from_hints(query)) and not recalled.is_undecided:
             return recalled
+        self._try_short_timers()
         is_endless = self._seems_endless(_BEFORE_INVARIANTS)
         if not (result := search.result(query)).is_undecided:
             return result
@@ -80,6 +82,14 @@ class UngroundedBatch:
         if proof is None or scenario.general_model:
             proof = self._by_invariants(query, scenario.ungrounded_model, MOST)
         return self._combined(result, proof) if proof else result
+
+    def _try_short_timers(self) -> None:
+        """Search with shorter timers once for all queries, unless a brief search ends."""
+        if self.scenario.instance.clock and not self._has_tried_short_timers:
+            self._has_tried_short_timers = True
+            python, clock = self.search.python, self.search.clock
+            python.search(clock.counting(1 / 8), _BEFORE_SHORT_TIMERS)
+            python.guess_with_short_timers(clock.counting(1 / 2, _FOR_SHORT_TIMERS))
 
     def _after_waiting(self, query: Query, seconds: float) -> Result | None:
         """Search with many ticks at a time, unless a brief search finds the shortest trace."""
@@ -109,12 +119,8 @@ class UngroundedBatch:
             return False
         python = self.search.python
         if calls not in self._grows_after:
-            clock = self.search.clock
-            if self.scenario.instance.clock and calls > _BEFORE_SHORT_TIMERS:
-                python.search(clock.counting(1 / 8), _BEFORE_SHORT_TIMERS)
-                python.guess_with_short_timers(clock.counting(1 / 2, _FOR_SHORT_TIMERS))
             if not python.has_failure():
-                python.search(clock.counting(1 / 8), calls)
+                python.search(self.search.clock.counting(1 / 8), calls)
             self._grows_after[calls] = python.seems_endless()
         return self._grows_after[calls] and python.has_run_out
 
