@@ -261,4 +261,4 @@ def test_a_walk_takes_back_a_step_that_violates_a_constraint(debugging):
     assert simulated(NOISE, climb, quiet, LOW, runs=5, steps=40).violated == "low"
     stuck = simulated(NOISE, action(f"q.require(self.x > 0){debugging}"), quiet, runs=5)
     assert stuck.to_json()["cut_runs"] == 5
-    assert "5 runs ended early, because no further step was found within" in summary(stuck)
+    assert "5 runs ended early, because each further step violates" in summary(stuck)

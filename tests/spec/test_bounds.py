@@ -175,7 +175,7 @@ def test_tlc_agrees(write, tmp_path, case):
 def test_graphs_and_simulations_stop_at_the_constraint(write):
     path = write(COUNTER, holds="True")
     assert "4 distinct states" in q.state_graph(path).summary()
-    assert len(q.simulate(path).runs[0].run.steps) == 4
+    assert len(q.simulate(path).runs[0].run.steps) == 3
 
 
 def test_a_constraint_that_excludes_every_initial_state_is_refused(write):

@@ -1,6 +1,7 @@
 """One time limit covers all sizes and engines of a property, and a failure ends the wait."""
 
 import time
+from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
@@ -11,9 +12,12 @@ from quorate.checker.progress import Progress
 from quorate.checker.query import LeftUndecided, Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.specs.files import Settings, spec_claims
+from quorate.checker.specs.python_checker import PythonChecker
+from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.time_shares import with_shares
+from quorate.spec.instance import SpecInstance
 from quorate.system import Refuted, Trace, Unknown
-from quorate.system.cpu_time import METER
+from quorate.system.cpu_time import METER, countdown
 from tests.cli.running import quorate
 
 LEASE = Path(__file__).parents[3] / "benchmarks" / "specs" / "lease_transfer.py"
@@ -130,3 +134,57 @@ def test_a_race_is_found_with_short_timers_and_shown_with_the_real_ones(timeout,
     assert f"tick(), {timeout} times" in result.stdout
     assert result.stdout.count("receives TimeoutNow") == 1
     assert "was not seen to happen" not in result.stdout
+
+
+class Client(q.Sort):
+    sizes = (2,)
+
+
+@dataclass(frozen=True)
+class Grant:
+    client: Client
+    sent: int
+
+
+class LateGrant(q.Network, messages=Grant, loses=True):
+    """A client counts its lease from the arrival of the grant, which may be delayed."""
+
+    server_lease: q.Const[int] = 30
+    client_lease: q.Const[int] = 25
+    max_delay: q.Const[int] = 6
+    now: q.Clock = 0
+    expires: int = 0
+    until: dict[Client, int] = q.each(0)
+
+    @q.action
+    def tick(self):
+        self.now += 1
+
+    @q.action
+    def grant(self, client: Client):
+        q.require(self.now >= self.expires)
+        self.expires = self.now + self.server_lease
+        self.send(Grant(client, self.now))
+
+    @q.action
+    def accept(self, grant: Grant):
+        self.receive(grant)
+        if self.now - grant.sent <= self.max_delay:
+            self.until[grant.client] = self.now + self.client_lease
+
+    @q.always
+    def mutex(self):
+        return sum(self.now < self.until[client] for client in Client) <= 1
+
+
+@pytest.mark.parametrize(("max_delay", "ticks"), [(6, 30), (5, None)])
+def test_each_wait_is_stretched_to_its_own_timer_and_a_spurious_race_is_dropped(max_delay, ticks):
+    model = PythonModel(SpecInstance(LateGrant, constants={"max_delay": max_delay}))
+    checker = PythonChecker(model, ["mutex"], ["mutex"])
+    checker.search(countdown(60), 10)
+    checker.guess_with_short_timers(countdown(60))
+    verdict = checker.verdict("mutex")
+    if ticks is None:
+        assert isinstance(verdict, Unknown)
+    else:
+        assert [step.action for step in verdict.trace.steps].count("tick") == ticks

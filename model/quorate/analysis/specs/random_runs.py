@@ -10,7 +10,7 @@ from typing import Any, TypeAlias
 
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.calls import TooManySteps
-from quorate.engines.spec_search.walks import RETRIES, Walk, Walks
+from quorate.engines.spec_search.walks import Walk, Walks
 from quorate.errors import InputError
 from quorate.evidence.spec_replay import is_deadlock
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, SAFETY, Debugger, Violation, states_of
@@ -47,7 +47,7 @@ class RandomRun:
     outcome: Callable[[], _Outcome]
     fails: bool
     is_cut: bool = False
-    """Whether the run has ended early, because its steps kept violating a constraint."""
+    """Whether the run has ended early, because each further step violates a constraint."""
 
 
 def sometimes_of(instance: SpecInstance) -> list[Method]:
@@ -217,40 +217,42 @@ def _plain_run(model: PythonModel, sampler: Sampler, length: int, order: _Order)
     counter = replace(sampler, random=Random(0))
     steps: list[SpecStep] = []
     violation = sampler.unsafe([state]) or _note_sometimes(counter, state, shown)
-    retries, is_within = RETRIES * length, sampler.is_within_constraints(state)
-    while not violation and len(steps) < length and is_within:
-        step, violation = _plain_step(sampler, state, order, shown)
+    is_cut = False
+    while not violation and len(steps) < length and sampler.is_within_constraints(state):
+        step, violation, is_cut = _plain_step(sampler, state, order, shown)
         if step is None:
             break
-        violation = violation or _note_sometimes(counter, step.state, shown)
-        is_within = bool(violation) or sampler.is_within_constraints(step.state)
-        if not is_within and retries:
-            retries, is_within = retries - 1, True
-        else:
-            steps.append(step)
-            state = step.state
-    if not violation and is_within:
+        steps.append(step)
+        state = step.state
+        violation = violation or _note_sometimes(counter, state, shown)
+    if not violation and sampler.is_within_constraints(state):
         violation = _deadlock(model.instance, state)
     outcome = SpecRun(initial, tuple(steps)), violation
     actions = [step.action for step in steps]
-    return RandomRun(actions, shown, lambda: outcome, bool(violation), is_cut=not is_within)
+    return RandomRun(actions, shown, lambda: outcome, bool(violation), is_cut)
 
 
 def _plain_step(
     sampler: Sampler, state: SpecState, order: _Order, shown: set[str]
-) -> tuple[SpecStep | None, Violation | None]:
-    """A step that changes nothing is taken only if a property fails for it."""
+) -> tuple[SpecStep | None, Violation | None, bool]:
+    """A step that changes nothing or violates a constraint is taken only if a property fails.
+
+    The last value says whether there is no step only because of the constraints.
+    """
+    is_cut = False
     sampler.look_at(state)
     actions = sampler.instance.actions
     for action in map(actions.__getitem__, order()):
         for arguments, after in sampler.outcomes(action, state):
             if isinstance(after, SpecError):
-                return None, Violation(action, arguments, after)
+                return None, Violation(action, arguments, after), False
             shown.add(action.name)
             violation = sampler.unsafe([state, after])
-            if violation or not is_same(after, state):
-                return SpecStep(action.name, arguments, after), violation
-    return None, None
+            has_changed = not is_same(after, state)
+            if violation or (has_changed and sampler.is_within_constraints(after)):
+                return SpecStep(action.name, arguments, after), violation, False
+            is_cut |= has_changed
+    return None, None, is_cut
 
 
 def _note_sometimes(sampler: Sampler, state: SpecState, shown: set[str]) -> Violation | None:

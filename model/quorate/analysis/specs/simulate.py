@@ -117,7 +117,7 @@ class Summary(ABC):
                 yield f"{label}: {', '.join(names)}."
         if cut_runs := self._counts.cut_runs:
             runs = number_of(cut_runs, "run")
-            yield f"{runs} ended early, because no further step was found within the constraints."
+            yield f"{runs} ended early, because each further step violates a constraint."
         why_slow = escaped(self._counts.why_slow)
         if why_slow and self._counts.steps.total() >= _LONG:
             yield f"The simulation was slow, because it could not cache steps: {why_slow}."

@@ -67,6 +67,8 @@ class AnySizeProver:
     remaining_seconds: Callable[[], float]
     _known: tuple[Invariant, ...] | None = None
     suggested: SuggestedCores = field(default_factory=SuggestedCores, kw_only=True)
+    checking_seconds: Callable[[], float] | None = field(default=None, kw_only=True)
+    """A longer limit for checking lemmas that were inferred at the last moment."""
     _confirmed: tuple[Invariant, ...] = ()
     _undecided: tuple[Invariant, ...] = ()
 
@@ -135,9 +137,9 @@ class AnySizeProver:
         )
         for lemmas in finder.proposals(claim, self.model.fixed, self.remaining_seconds):
             # z3 may never decide a proposal that fails only in large sizes.
-            seconds = max(
-                self.remaining_seconds() / 2, ALLOWANCE + min(self.remaining_seconds(), 0)
-            )
+            seconds = self.remaining_seconds() / 2
+            if self.checking_seconds:
+                seconds = max(seconds, min(ALLOWANCE, self.checking_seconds()))
             yield (*lemmas, *known), INFERENCE, countdown(seconds)
 
     def _half_the_time(self) -> Callable[[], float]:

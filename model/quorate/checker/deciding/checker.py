@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.checker.deciding.accept import PROOF_CHECKER, Acceptor
-from quorate.checker.deciding.clock import ALLOWANCE
 from quorate.checker.deciding.portfolio import Engines, Unbounded, searched
 from quorate.engines.contract import Remaining, Searcher
 from quorate.engines.system_search import Paths
@@ -38,7 +37,9 @@ class Checker:
     discharged: Discharged = field(default_factory=Discharged)
     """Obligations that were already discharged, for this system or another."""
     _known: tuple[Lemma, ...] | None = None
-    _allowance: float = 0.0
+    checking_seconds: Remaining | None = field(default=None, kw_only=True)
+    """A longer limit for checking a proof that was found at the last moment."""
+    _has_allowance: bool = False
 
     @property
     def known(self) -> tuple[Lemma, ...]:
@@ -70,12 +71,17 @@ class Checker:
 
     @contextmanager
     def with_allowance(self) -> Iterator[None]:
-        """Let the acceptor check a proof that was found at the last moment."""
-        self._allowance = ALLOWANCE
+        """Give the acceptor the `checking_seconds` within a block."""
+        self._has_allowance = True
         try:
             yield
         finally:
-            self._allowance = 0.0
+            self._has_allowance = False
+
+    def _seconds_for_acceptor(self) -> float:
+        if self._has_allowance and self.checking_seconds:
+            return self.checking_seconds()
+        return self.remaining_seconds()
 
     @cached_property
     def start(self) -> State:
@@ -91,9 +97,7 @@ class Checker:
 
     @cached_property
     def acceptor(self) -> Acceptor:
-        return Acceptor(
-            self.system, lambda: self.remaining_seconds() + self._allowance, self.discharged
-        )
+        return Acceptor(self.system, self._seconds_for_acceptor, self.discharged)
 
     @property
     def stored(self) -> StoredSystem:

@@ -10,7 +10,7 @@ from quorate.system.cpu_time import METER, countdown
 ALLOWANCE = 3.0
 """The CPU seconds beyond the limit in which a proof or a trace that was found may be checked."""
 AFTER_FAILURE = 2.0
-"""The CPU seconds that are left for each other property of a spec once one of them fails."""
+"""The CPU seconds that replace the limit of a spec's other properties once one of them fails."""
 
 
 class Clock:
@@ -24,11 +24,11 @@ class Clock:
         """Start a query that may take this part of the limit."""
         self._started, self._started_on_cpu = time.monotonic(), METER.seconds()
         self._until_end = self._until_end_of_turn = countdown(share * self.limit)
-        self.is_hurried = False
+        self._share, self.is_hurried = share, False
 
     def hurry(self) -> None:
         """Leave little time, so that the user soon sees the failure of another property."""
-        self._until_end = countdown(min(self._until_end(), AFTER_FAILURE))
+        self._until_end = countdown(min(self._until_end(), self._share * AFTER_FAILURE))
         self.is_hurried = True
 
     def elapsed(self) -> float:
@@ -42,7 +42,8 @@ class Clock:
         return min(self._until_end(), self._until_end_of_turn())
 
     def for_checking(self) -> float:
-        return self.remaining() + ALLOWANCE
+        """The remaining time together with this query's part of the allowance."""
+        return self.remaining() + self._share * ALLOWANCE
 
     def share(self, part: float, at_most: float = math.inf) -> float:
         """Return this part of the remaining seconds. What a phase does not use is passed on."""

@@ -106,7 +106,14 @@ class SystemDecider(SymbolicDecider):
         self.model, engines = model, batch.engines
         if isinstance(model, ChoosesEngines):
             engines = model.engines(engines)
-        self.checker = Checker(model.system, batch.clock.remaining, engines, batch.discharged)
+        clock = batch.clock
+        self.checker = Checker(
+            model.system,
+            clock.remaining,
+            engines,
+            batch.discharged,
+            checking_seconds=clock.for_checking,
+        )
 
     def _result(self, query: Query) -> Result:
         batch, checker = self.batch, self.checker
@@ -181,7 +188,10 @@ class AnySizeDecider(SymbolicDecider):
 
     def __init__(self, model: AnySizeModel, batch: BatchContext) -> None:
         super().__init__(batch)
-        self.prover = AnySizeProver(model, batch.clock.remaining, suggested=batch.discharged.cores)
+        clock, cores = batch.clock, batch.discharged.cores
+        self.prover = AnySizeProver(
+            model, clock.remaining, suggested=cores, checking_seconds=clock.for_checking
+        )
 
     def _result(self, query: Query) -> Result:
         prover, clock, hint = self.prover, self.batch.clock, self.batch.hint(query)

@@ -53,6 +53,8 @@ _LONG_WAIT = 30
 """The explicit search soon finds a race between timers of up to this many ticks."""
 _FOR_A_RACE, _FOR_AN_EXPECTED_RACE = 1.5, 8.0
 """The seconds for finding a race before the symbolic engines get all the time."""
+_BEFORE_SHORT_TIMERS, _FOR_SHORT_TIMERS = 5000, 3.0
+"""The calls of a search after which it is tried with shorter timers, and the seconds for that."""
 _FEW_MEMBERS = 3
 """With more members in a sort, a proof for any size is often the quickest."""
 _BEFORE_ANY_SIZE = 0.5
@@ -84,6 +86,7 @@ class ExplicitBatch:
     _searched_for: float = 0.0
     """The seconds that the search has been given, for all queries together."""
     _has_walked: bool = False
+    _has_tried_short_timers: bool = False
     _any_size: AnySizeProver | None = None
     _liveness: "ExplicitBatch | None" = None
     """A search that skips the safety properties, which the symbolic engines usually prove."""
@@ -198,6 +201,8 @@ class ExplicitBatch:
             if _is_exact(searched) or search_seconds == math.inf:
                 yield searched
             yield from self._after_waiting(query, 3 * symbolic_seconds)
+            self.try_short_timers()
+            yield from filter(_is_exact, [self.result(query)])
         if not turns and not self._is_liveness(method_of(query)):
             should_hold = query.expectation is Expectation.HOLDS
             seconds = _FOR_A_RACE if should_hold else _FOR_AN_EXPECTED_RACE
@@ -211,6 +216,13 @@ class ExplicitBatch:
             yield self._proved_for_any_size(query, general)
         yield self._walked(query)
         yield result
+
+    def try_short_timers(self) -> None:
+        """Search with shorter timers once for all queries, unless a brief search ends."""
+        if self.python.model.instance.clock and not self._has_tried_short_timers:
+            self._has_tried_short_timers = True
+            self.python.search(self.clock.counting(1 / 8), _BEFORE_SHORT_TIMERS)
+            self.python.guess_with_short_timers(self.clock.counting(SHARE, _FOR_SHORT_TIMERS))
 
     def _after_waiting(
         self, query: Query, seconds: float, longer_than: int = _LONG_WAIT
@@ -374,7 +386,7 @@ def with_failed_step(result: Result, spec: CompiledSpec, fixed: Sizes, clock: Cl
     is_safety = name == NO_ERRORS or isinstance(spec.properties.get(name), Safety)
     if not is_safety or clock.is_hurried:
         return result
-    remaining = countdown(max(clock.share(SHARE), _FOR_FAILED_STEP))
+    remaining = countdown(max(clock.share(SHARE), min(_FOR_FAILED_STEP, clock.for_checking())))
     step = StepFinder(spec, fixed, remaining).find(name)
     return replace(result, induction=describe(step) if step else None)
 

@@ -31,6 +31,7 @@ from quorate.workers.race import announce
 MOST_MEGABYTES = 4000
 BEFORE_COMPILING = 3000
 """The runs of a spec's methods after which its slice is worth compiling and testing."""
+_STATES_PER_RUN = 3
 _BEFORE_GUESSING = 25_000
 """The calls after which a search is interrupted for one that assumes symmetry."""
 _FEW_WALKS, _WALKING_IF_ENDLESS = 100, 1.0
@@ -141,7 +142,9 @@ class PythonChecker:
         search = self._search
         if search is None or not self._may_compile or search.is_complete:
             return False
-        return search.runs > BEFORE_COMPILING and not self.has_failure()
+        # Where the cache supplies most states, neither shortcut would pay for starting again.
+        calls_dominate = len(search.states) < _STATES_PER_RUN * search.runs
+        return search.runs > BEFORE_COMPILING and calls_dominate and not self.has_failure()
 
     def _compile(self) -> None:
         self._may_compile = False
@@ -173,12 +176,12 @@ class PythonChecker:
 
         self.walk(lambda: remaining_seconds() if count() < _FEW_WALKS else 0)
 
-    def seems_endless(self) -> bool:
+    def seems_endless(self, remaining_seconds: Callable[[], float]) -> bool:
         """Whether the search is unfinished, and a list or an int keeps growing in random walks."""
         if not (self._left_for_walks() and keeps_growing(self.model.instance)):
             return False
         # The search may never resume, so walks look for the deeper failures and situations.
-        self.walk_briefly(countdown(_WALKING_IF_ENDLESS))
+        self.walk_briefly(countdown(min(_WALKING_IF_ENDLESS, remaining_seconds())))
         return not self.has_failure()
 
     def guess_briefly(self, remaining_seconds: Callable[[], float], most_calls: int) -> None:
@@ -188,15 +191,16 @@ class PythonChecker:
 
     def guess_with_short_timers(self, remaining_seconds: Callable[[], float]) -> None:
         """Follow an unfinished search with one in which the timers expire after a few ticks."""
-        wanted = [name for name in self._left_for_walks() if name in self._decisive]
-        if not (wanted and (short := with_short_timers(self.model))):
-            return
-        # The spec may refuse the short timers, or depend on the order of a set with them.
-        with suppress(InputError, SpecError, EvidenceError):
-            guess = self._guess(short, wanted, remaining_seconds, _BEFORE_GUESSING)
-            for name, found in guess.items():
-                if real := stretched(self.model, short, found, name):
-                    self._guessed[name] = real
+        models = with_short_timers(self.model)
+        for number, short in enumerate(models):
+            if wanted := [name for name in self._left_for_walks() if name in self._decisive]:
+                for_search = countdown(remaining_seconds() / (len(models) - number))
+                # The spec may refuse the short timers, or depend on the order of a set with them.
+                with suppress(InputError, SpecError, EvidenceError):
+                    guess = self._guess(short, wanted, for_search, _BEFORE_GUESSING)
+                    for name, found in guess.items():
+                        if real := stretched(self.model, short, found, name, remaining_seconds):
+                            self._guessed[name] = real
 
     @property
     def has_searched(self) -> bool:
@@ -263,10 +267,14 @@ class PythonChecker:
         return False if search.is_complete and not is_partial else None
 
     @property
-    def _may_guess_symmetry(self) -> bool:
+    def _has_alike(self) -> bool:
+        """Whether a sort has enough interchangeable members for symmetry to pay."""
         sorts = self.model.instance.members.items()
-        has_alike = any(len(own) > 2 and not issubclass(sort, OrderedSort) for sort, own in sorts)
-        return has_alike and not (self.model.is_compiled or self.assumed.is_symmetric)
+        return any(len(own) > 2 and not issubclass(sort, OrderedSort) for sort, own in sorts)
+
+    @property
+    def _may_guess_symmetry(self) -> bool:
+        return self._has_alike and not (self.model.is_compiled or self.assumed.is_symmetric)
 
     def _guess_symmetry(self, search: Search, remaining_seconds: Callable[[], float]) -> None:
         """Searches for a failure on the assumption that members are symmetric. Nothing shows that a
@@ -288,7 +296,7 @@ class PythonChecker:
         remaining_seconds: Callable[[], float],
         most_calls: int | None,
     ) -> Mapping[str, Found]:
-        guess = Search(model.instance, wanted, is_compiled=True, is_symmetric=True)
+        guess = Search(model.instance, wanted, is_compiled=True, is_symmetric=self._has_alike)
         with suppress(InputError, SpecError, LookupError, RecursionError):
             self._run(guess, remaining_seconds, most_calls, is_guess=True)
         return guess.found

@@ -19,7 +19,7 @@ from quorate.spec.compiler.slicing import Slice
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER, states_of
 from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import MISSING, SpecInstance, place_of
-from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecStep
+from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
 from quorate.spec.language import LIVENESS, Role
 from quorate.spec.network import CAPACITY
 from quorate.spec.sampling import count
@@ -171,18 +171,14 @@ class PythonModel:
     def run(self, trace: Trace) -> SpecRun:
         """Replays the trace with plain calls. Raises `EvidenceError` if it is not a valid run."""
         python = Interpreter(self._instance_for(trace))
-        actions = {action.name: action for action in python.instance.actions}
         steps: list[SpecStep] = []
         try:
             initial = state = next(islice(python.initial_states(), trace.initial[_START], None))
             for step in trace.steps:
-                choices = python.choices(actions[step.action], state)
-                parameters = next(islice(choices, step.inputs[_CHOICE], None))
-                outcomes = python.outcomes(actions[step.action], state, parameters)
-                arguments, after = next(islice(outcomes, step.inputs.get(_PICKS, 0), None))
-                if isinstance(after, SpecError) or not python.is_within_constraints(state):
+                if (taken := step_at(python, state, step)) is None:
                     raise LookupError
-                steps.append(SpecStep(step.action, arguments, state := after))
+                steps.append(taken)
+                state = taken.state
         except (LookupError, StopIteration, ValueError, SpecError):
             raise EvidenceError(f"step {len(steps) + 1} is not possible") from None
         return SpecRun(initial, tuple(steps), trace.loop_start)
@@ -217,6 +213,20 @@ class PythonModel:
         if isinstance(shown := context.shown, ShownMethod):
             method, context = shown.method, replace(context, assuming=shown.assuming)
         return explain(self._instance_for(trace), self.run(trace), context, method)
+
+
+def step_at(python: Interpreter, state: SpecState, step: Step) -> SpecStep | None:
+    """Take the step at these positions among the choices and picks, if it is possible."""
+    action = next(action for action in python.instance.actions if action.name == step.action)
+    try:
+        parameters = next(islice(python.choices(action, state), step.inputs[_CHOICE], None))
+        outcomes = python.outcomes(action, state, parameters)
+        arguments, after = next(islice(outcomes, step.inputs.get(_PICKS, 0), None))
+    except StopIteration:
+        return None
+    if isinstance(after, SpecError) or not python.is_within_constraints(state):
+        return None
+    return SpecStep(step.action, arguments, after)
 
 
 def why_unbounded(edge: Call) -> str:

@@ -3,22 +3,23 @@
 The stretched trace is replayed, so a wrong guess about the durations can only miss a race.
 """
 
-from collections.abc import Mapping
+import math
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import pairwise
-from math import ceil
 
-from quorate.checker.specs.python_model import PythonModel
+from quorate.checker.specs.python_model import PythonModel, step_at
+from quorate.engines.contract import Remaining
 from quorate.engines.spec_search.search import Found
-from quorate.errors import EvidenceError, InputError
-from quorate.spec.debugger import states_of
-from quorate.spec.interpreter import SpecError
+from quorate.errors import EvidenceError
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, Debugger, states_of
+from quorate.spec.interpreter import SpecState, SpecStep
 from quorate.spec.network import CAPACITY
+from quorate.system import Step
 
 _SHORT = 2
 """The ticks of the longest timer after scaling."""
-_MOST_STEPS = 100_000
 
 
 def _durations(model: PythonModel) -> Mapping[str, int]:
@@ -27,32 +28,82 @@ def _durations(model: PythonModel) -> Mapping[str, int]:
     return {a.name: a.start for a in constants if type(a.start) is int and a.start > _SHORT}
 
 
-def with_short_timers(model: PythonModel) -> PythonModel | None:
-    """Return the model with all its durations divided by one factor, if it has a clock."""
+def with_short_timers(model: PythonModel) -> list[PythonModel]:
+    """Return the model with its durations divided by one factor, rounded up and then down."""
     durations, source = _durations(model), model.source
     if not (source.clock and durations) or source.free:
-        return None
+        return []
     longest = max(durations.values())
-    short = {name: max(1, ticks * _SHORT // longest) for name, ticks in durations.items()}
-    return replace(model, source=replace(source, constants={**source.constants, **short}))
+    scaled = {name: ticks * _SHORT / longest for name, ticks in durations.items()}
+    up = {name: math.ceil(ticks) for name, ticks in scaled.items()}
+    down = {name: max(1, math.floor(ticks)) for name, ticks in scaled.items()}
+    constants = ({**source.constants, **short} for short in ([up] if up == down else [up, down]))
+    return [replace(model, source=replace(source, constants=own)) for own in constants]
 
 
-def stretched(model: PythonModel, short: PythonModel, found: Found, name: str) -> Found | None:
-    """Repeat each tick in a trace of the `short` model, so that it refutes `name` in the real one.
+def stretched(
+    model: PythonModel, short: PythonModel, found: Found, name: str, remaining: Remaining
+) -> Found | None:
+    """Lengthen the waits in a trace of the `short` model, until it refutes `name` in the real one.
 
     A step keeps the position of its arguments among the choices, since the values may be times.
     """
     trace, clock = short.trace(found), model.instance.clock or ""
     is_tick = [old[clock] != new[clock] for old, new in pairwise(states_of(short.run(trace)))]
+    # One tick stands for a whole wait.
+    rows = zip(trace.steps, is_tick, [False, *is_tick], strict=False)
+    plan = [(step, ticks) for step, ticks, follows_tick in rows if not (ticks and follows_tick)]
+    python, start = Debugger(model.instance), model.run(replace(trace, steps=())).initial
+    stretcher = _Stretcher(python, clock, [*_durations(model).values()], remaining)
     actions = {action.name: action for action in model.instance.actions}
-    durations = _durations(model).items()
-    factors = {ceil(ticks / short.source.constants[duration]) for duration, ticks in durations}
-    for factor in sorted(own for own in factors if own * sum(is_tick) < _MOST_STEPS):
-        repeats = (factor if own else 1 for own in is_tick)
-        steps = [step for step, n in zip(trace.steps, repeats, strict=True) for _ in range(n)]
-        long_trace = replace(trace, steps=tuple(steps))
-        with suppress(EvidenceError, InputError, SpecError):
-            model.confirm(long_trace, name)
-            taken = model.run(long_trace).steps
-            return Found(found.start, tuple((actions[s.action], s.arguments) for s in taken))
+    for steps in stretcher.runs(plan, start, [start[clock]]):
+        last_states = [start, *(step.state for step in steps[-2:])][-2:]
+        if name in (NO_ERRORS, NO_DEADLOCK) or python.unsafe(last_states):
+            real = Found(found.start, tuple((actions[s.action], s.arguments) for s in steps))
+            with suppress(EvidenceError):
+                model.confirm(model.trace(real), name)
+                return real
     return None
+
+
+@dataclass(frozen=True)
+class _Stretcher:
+    """Tries the lengths of each wait at which a timer may expire, from the shortest upwards."""
+
+    python: Debugger
+    clock: str
+    durations: Sequence[int]
+    remaining: Remaining
+
+    def runs(
+        self, plan: Sequence[tuple[Step, bool]], state: SpecState, times: Sequence[int]
+    ) -> Iterator[list[SpecStep]]:
+        """Yield the ways to follow the plan. Timers may have been started at the `times`."""
+        if not plan:
+            yield []
+            return
+        step, is_wait = plan[0]
+        for taken in self._waits(step, state, times) if is_wait else self._once(step, state):
+            after = taken[-1].state
+            for rest in self.runs(plan[1:], after, [*times, after[self.clock]]):
+                yield taken + rest
+
+    def _once(self, step: Step, state: SpecState) -> Iterator[list[SpecStep]]:
+        if taken := step_at(self.python, state, step):
+            yield [taken]
+
+    def _waits(
+        self, tick: Step, state: SpecState, times: Sequence[int]
+    ) -> Iterator[list[SpecStep]]:
+        now = state[self.clock]
+        deadlines = {time + duration for time in times for duration in self.durations}
+        ends = {now + 1, *(deadline + offset for deadline in deadlines for offset in (-1, 0, 1))}
+        ticks: list[SpecStep] = []
+        for end in sorted(end for end in ends if end > now):
+            while state[self.clock] < end:
+                taken = step_at(self.python, state, tick)
+                if taken is None or self.remaining() <= 0:
+                    return
+                ticks.append(taken)
+                state = taken.state
+            yield ticks

@@ -30,8 +30,6 @@ from quorate.engines.spec_search.search import ENGINE
 from quorate.spec.debugger import NO_ERRORS
 from quorate.system import Unknown
 
-_BEFORE_SHORT_TIMERS, _FOR_SHORT_TIMERS = 5000, 3.0
-"""The calls of a search after which it is tried with shorter timers, and the seconds for that."""
 _BEFORE_INVARIANTS = 25_000
 """The calls of a search after which it is worth asking whether the state grows without end."""
 
@@ -45,7 +43,6 @@ class UngroundedBatch:
     prove: Callable[[Query, AnySizeSpecModel, float], Result]
     _error_proofs: dict[AnySizeModel, Result] = field(default_factory=dict)
     _grows_after: dict[int, bool] = field(default_factory=dict)
-    _has_tried_short_timers: bool = False
     hinted: Collection[Query] = field(default=(), kw_only=True)
     """The queries for which an earlier run has left a hint."""
 
@@ -57,7 +54,7 @@ class UngroundedBatch:
         clock = search.clock
         if (recalled := self._from_hints(query)) and not recalled.is_undecided:
             return recalled
-        self._try_short_timers()
+        search.try_short_timers()
         is_endless = self._seems_endless(_BEFORE_INVARIANTS)
         if not (result := search.result(query)).is_undecided:
             return result
@@ -82,14 +79,6 @@ class UngroundedBatch:
         if proof is None or scenario.general_model:
             proof = self._by_invariants(query, scenario.ungrounded_model, MOST)
         return self._combined(result, proof) if proof else result
-
-    def _try_short_timers(self) -> None:
-        """Search with shorter timers once for all queries, unless a brief search ends."""
-        if self.scenario.instance.clock and not self._has_tried_short_timers:
-            self._has_tried_short_timers = True
-            python, clock = self.search.python, self.search.clock
-            python.search(clock.counting(1 / 8), _BEFORE_SHORT_TIMERS)
-            python.guess_with_short_timers(clock.counting(1 / 2, _FOR_SHORT_TIMERS))
 
     def _after_waiting(self, query: Query, seconds: float) -> Result | None:
         """Search with many ticks at a time, unless a brief search finds the shortest trace."""
@@ -121,7 +110,7 @@ class UngroundedBatch:
         if calls not in self._grows_after:
             if not python.has_failure():
                 python.search(self.search.clock.counting(1 / 8), calls)
-            self._grows_after[calls] = python.seems_endless()
+            self._grows_after[calls] = python.seems_endless(self.search.clock.counting(1 / 4))
         return self._grows_after[calls] and python.has_run_out
 
     def _first_proof(self, query: Query) -> Result | None:

@@ -27,8 +27,6 @@ Walks store few states, so they can afford more keys, and thus wider states, tha
 _REMEMBERED_STATES = 65_536
 _FIRST_STEPS, _STEPS_PER_STEP = 5000, 20
 """How many steps may be computed at first, and for each step that is taken."""
-RETRIES = 5
-"""For each step of its length, a walk may take back so many steps that violate a constraint."""
 _SHORTENING_WORK = 200_000
 _BETWEEN_REFRESHES, _BETWEEN_CLOCK_READINGS = 1000, 8
 _RAISES, _ACTION = Outcome.RAISES, Role.ACTION
@@ -47,7 +45,7 @@ class Walk:
     steps: list[Call]
     shown: set[str]
     is_cut: bool = False
-    """Whether the walk has ended early, because its steps kept violating a constraint."""
+    """Whether the walk has ended early, because each further step violates a constraint."""
 
 
 @dataclass(slots=True)
@@ -60,6 +58,8 @@ class _Visited:
     actions: dict[int, Sequence[tuple[Call, Leaf]] | None]
     """The position of each action that may be enabled, with its calls once they are listed."""
     is_new: bool = True
+    is_at_constraint: bool = False
+    """Whether a step from here has been taken back, because it violates a constraint."""
 
 
 class Walks:
@@ -142,7 +142,6 @@ class Walks:
         shown = set(here.shown)
         weights = Weights(self._actions, random)
         steps: list[Call] = []
-        retries = RETRIES * length
         while len(steps) < length and wanted.isdisjoint(shown) and here.is_within:
             if (
                 deadline
@@ -158,7 +157,7 @@ class Walks:
                 shown.add(NO_DEADLOCK)
                 break
             if step is None:
-                break
+                return Walk(start, steps, shown, is_cut=here.is_at_constraint)
             self._calls.most_steps += _STEPS_PER_STEP
             here.is_new = False
             call, after = step
@@ -166,16 +165,13 @@ class Walks:
             shown.add(call.method.name)
             if not self._rules.of_steps.is_empty:
                 shown.update(self._rules.of_steps.results(here.state, after))
-            before, here = here, self._visit(after)
+            here = self._visit(after)
             if here.shown:
                 shown.update(here.shown)
-            if not here.is_within and retries and wanted.isdisjoint(shown):
-                here, retries = before, retries - 1
-                steps.pop()
         has_open_end = len(steps) == length and wanted.isdisjoint(shown) and here.is_within
         if has_open_end and NO_DEADLOCK in wanted and self._is_deadlock(here, None):
             shown.add(NO_DEADLOCK)
-        return Walk(start, steps, shown, is_cut=not here.is_within and wanted.isdisjoint(shown))
+        return Walk(start, steps, shown)
 
     def _is_deadlock(self, here: _Visited, chosen: Step | None) -> bool:
         if chosen and chosen[0].method.role is _ACTION:
@@ -191,8 +187,9 @@ class Walks:
     def _random_step(
         self, here: _Visited, weights: Weights, wanted: frozenset[str], shown: set[str]
     ) -> Step | None:
-        """Choose a step that changes the state, or one that shows a `wanted` name."""
+        """Choose a step to another state within the constraints, or one that shows a `wanted`."""
         state, masks = here.state, self._calls.layout.masks
+        is_free = self._rules.constraints.is_empty
         for number in weights.order(here.actions):
             is_enabled = False
             for call, change in self._shuffled_calls(here, number, weights.random_key):
@@ -203,8 +200,13 @@ class Walks:
                         return None
                     continue
                 step = call, state & ~masks[change[0]] ^ change[1]
-                if step[1] != state or not wanted.isdisjoint(self._shown_by(state, step)):
+                if step[1] != state and (is_free or self._visit(step[1]).is_within):
                     return step
+                if not wanted.isdisjoint(self._shown_by(state, step)):
+                    return step
+                if step[1] != state:
+                    here.is_at_constraint = True
+                    self._calls.most_steps += 1
                 shown.add(call.method.name)
             if not is_enabled:
                 del here.actions[number]
