@@ -182,7 +182,7 @@ def test_each_wait_is_stretched_to_its_own_timer_and_a_spurious_race_is_dropped(
     model = PythonModel(SpecInstance(LateGrant, constants={"max_delay": max_delay}))
     checker = PythonChecker(model, ["mutex"], ["mutex"])
     checker.search(countdown(60), 10)
-    checker.guess_with_short_timers(countdown(60))
+    checker.guess_with_short_timers(countdown(60), 25_000)
     verdict = checker.verdict("mutex")
     if ticks is None:
         assert isinstance(verdict, Unknown)

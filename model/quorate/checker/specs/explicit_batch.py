@@ -53,7 +53,7 @@ _LONG_WAIT = 30
 """The explicit search soon finds a race between timers of up to this many ticks."""
 _FOR_A_RACE, _FOR_AN_EXPECTED_RACE = 1.5, 8.0
 """The seconds for finding a race before the symbolic engines get all the time."""
-_BEFORE_SHORT_TIMERS, _FOR_SHORT_TIMERS = 5000, 3.0
+_BEFORE_SHORT_TIMERS, _FOR_SHORT_TIMERS = 5000, 8.0
 """The calls of a search after which it is tried with shorter timers, and the seconds for that."""
 _FEW_MEMBERS = 3
 """With more members in a sort, a proof for any size is often the quickest."""
@@ -201,7 +201,7 @@ class ExplicitBatch:
             if _is_exact(searched) or search_seconds == math.inf:
                 yield searched
             yield from self._after_waiting(query, 3 * symbolic_seconds)
-            self.try_short_timers()
+            self.try_short_timers(_BEFORE_SHORT_TIMERS)
             yield from filter(_is_exact, [self.result(query)])
         if not turns and not self._is_liveness(method_of(query)):
             should_hold = query.expectation is Expectation.HOLDS
@@ -217,12 +217,13 @@ class ExplicitBatch:
         yield self._walked(query)
         yield result
 
-    def try_short_timers(self) -> None:
+    def try_short_timers(self, most_calls: int) -> None:
         """Search with shorter timers once for all queries, unless a brief search ends."""
         if self.python.model.instance.clock and not self._has_tried_short_timers:
             self._has_tried_short_timers = True
             self.python.search(self.clock.counting(1 / 8), _BEFORE_SHORT_TIMERS)
-            self.python.guess_with_short_timers(self.clock.counting(SHARE, _FOR_SHORT_TIMERS))
+            remaining = self.clock.counting(SHARE, _FOR_SHORT_TIMERS)
+            self.python.guess_with_short_timers(remaining, most_calls)
 
     def _after_waiting(
         self, query: Query, seconds: float, longer_than: int = _LONG_WAIT

@@ -189,15 +189,15 @@ class PythonChecker:
         if self._may_guess_symmetry and (wanted := self._left_for_walks()):
             self._guessed |= self._guess(self.model, wanted, remaining_seconds, most_calls)
 
-    def guess_with_short_timers(self, remaining_seconds: Callable[[], float]) -> None:
-        """Follow an unfinished search with one in which the timers expire after a few ticks."""
-        models = with_short_timers(self.model)
-        for number, short in enumerate(models):
+    def guess_with_short_timers(
+        self, remaining_seconds: Callable[[], float], most_calls: int
+    ) -> None:
+        """Follow an unfinished search with ones in which the timers expire after a few ticks."""
+        for short in with_short_timers(self.model):
             if wanted := [name for name in self._left_for_walks() if name in self._decisive]:
-                for_search = countdown(remaining_seconds() / (len(models) - number))
                 # The spec may refuse the short timers, or depend on the order of a set with them.
                 with suppress(InputError, SpecError, EvidenceError):
-                    guess = self._guess(short, wanted, for_search, _BEFORE_GUESSING)
+                    guess = self._guess(short, wanted, remaining_seconds, most_calls)
                     for name, found in guess.items():
                         if real := stretched(self.model, short, found, name, remaining_seconds):
                             self._guessed[name] = real

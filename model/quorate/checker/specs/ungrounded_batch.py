@@ -54,7 +54,7 @@ class UngroundedBatch:
         clock = search.clock
         if (recalled := self._from_hints(query)) and not recalled.is_undecided:
             return recalled
-        search.try_short_timers()
+        search.try_short_timers(_BEFORE_INVARIANTS)
         is_endless = self._seems_endless(_BEFORE_INVARIANTS)
         if not (result := search.result(query)).is_undecided:
             return result
