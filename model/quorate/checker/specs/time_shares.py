@@ -25,7 +25,9 @@ def with_shares(
     """Give each query its share of the time that its property has left. They run side by side."""
     left: dict[object, float] = {}
     for result in (result for result in answered if _spec_of(result.query)):
-        used = min(result.cpu_seconds / limit, result.query.share)
+        # What a query has used of the allowance is not taken from the other sizes.
+        granted = result.query.share
+        used = result.cpu_seconds / limit if result.cpu_seconds < granted * limit else granted
         left[_property_of(result.query)] = left.get(_property_of(result.query), 1) - used
     failed = {_property_of(result.query) for result in answered if fails_spec(result)}
     sizes_now, still_to_come = Counter(map(_property_of, queries)), {*map(_property_of, later)}
