@@ -111,10 +111,11 @@ def test_the_progress_line_names_a_failure_at_once():
 
 
 @pytest.mark.slow
-def test_an_undecided_property_stays_within_the_limit():
+def test_a_later_size_gets_only_what_the_first_has_left():
     report = q.check(LEASE, claims="lease-is-exclusive", limits=q.Limits(3))
-    assert [result.is_undecided for result in report.results] == [True, True]
-    assert sum(result.cpu_seconds for result in report.results) < 3 + 5
+    first, later = report.results
+    assert (first.is_undecided, later.is_undecided, first.query.share) == (True, True, 0.75)
+    assert later.query.share == pytest.approx(max(0.25, 1 - first.cpu_seconds / 3))
 
 
 @pytest.mark.slow
