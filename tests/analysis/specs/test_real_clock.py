@@ -3,6 +3,8 @@
 import pytest
 
 import quorate as q
+from quorate.engines.arithmetic.races import RaceSearch
+from quorate.engines.arithmetic.steps import GaveUp
 from tests.sweeping import more
 
 pytestmark = pytest.mark.slow
@@ -162,3 +164,13 @@ def test_an_alternative_that_stops_the_clock_is_dropped(lease):
     is_free = "self.granted is None or self.now >= self.granted + self.hold"
     path = lease(tick=f"q.require({is_free} or self.now < self.granted + self.most); {TICK}")
     assert solved(path, "ttl,hold,most") == ("hold <= ttl", False)
+
+
+def test_running_out_of_time_does_not_show_that_time_passes(lease, monkeypatch):
+    def give_up(*_):
+        raise GaveUp
+
+    monkeypatch.setattr(RaceSearch, "has_race", give_up)
+    report = q.check(lease(), solve_for=["ttl", "hold"], limits=q.Limits(seconds=20))
+    assert report.exit_code == 3
+    assert "time was not seen to pass" in report.results[0].reason

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.specs.clock_end import clock_end, compiled_part, timing_of
 from quorate.checker.specs.files import Settings
 from quorate.checker.specs.model import sliced
@@ -18,7 +19,6 @@ from quorate.errors import InputError
 from quorate.spec.free_constants import FreeConstants
 from quorate.spec.instance import MISSING, SpecInstance, place_of
 from quorate.spec.language import Spec
-from quorate.system.cpu_time import countdown
 from quorate.system.first_order.grounding import TooLarge
 
 _STRICTER = (
@@ -43,20 +43,20 @@ class Problem:
     def solved(self, seconds: float) -> Settings:
         """Return the settings with the best condition that was found in time."""
         try:
-            return self._solved(seconds)
+            return self._solved(Clock(seconds))
         except TooLarge as error:
             raise InputError(str(error), place_of(self.spec)) from None
 
-    def _solved(self, seconds: float) -> Settings:
+    def _solved(self, clock: Clock) -> Settings:
         if end := clock_end(self._instance(self.free.names)):
             doubt = f"a condition could be safe only because of {end.text}; {end.remedy}"
             return replace(self.settings, free=replace(self.free, doubt=doubt))
-        solver, regions = self._searched(self.free.names, seconds)
-        if never_safe := solver.never_safe(countdown(seconds / 2)):
+        solver, regions = self._searched(self.free.names, clock)
+        if never_safe := solver.never_safe(clock.remaining):
             return never_safe
         if timing_of(compiled_part(self._instance(self.free.names))):
-            regions = self._on_a_real_clock(solver, regions, seconds)
-        return solver.settings_for(regions, seconds)
+            regions = self._on_a_real_clock(solver, regions, clock)
+        return solver.settings_for(regions, clock)
 
     def _settings_for(self, names: Sequence[str]) -> Settings:
         constants = {n: value for n, value in self.settings.constants.items() if n not in names}
@@ -65,14 +65,13 @@ class Problem:
     def _instance(self, names: Sequence[str]) -> SpecInstance:
         return self._settings_for(names).instance(self.spec)
 
-    def _searched(self, names: Sequence[str], seconds: float) -> tuple[Solver, list[Region]]:
+    def _searched(self, names: Sequence[str], clock: Clock) -> tuple[Solver, list[Region]]:
         problem = self.spec, self._settings_for(names), self.methods, self._values
-        remaining = countdown(seconds)
         with suppress(NotWeighable):
             solver: Solver = ThresholdSolver(*problem)
-            return solver, solver.find(seconds)
+            return solver, solver.find(clock)
         solver = Solver(*problem)
-        return solver, solver.find(max(remaining(), seconds / 2))
+        return solver, solver.find(clock)
 
     @property
     def _values(self) -> Mapping[str, int]:
@@ -84,15 +83,13 @@ class Problem:
             if a.name in self.integers and a.start is not MISSING
         }
 
-    def _on_a_real_clock(
-        self, solver: Solver, regions: list[Region], seconds: float
-    ) -> list[Region]:
-        time = PassingTime(solver, seconds / 8)
+    def _on_a_real_clock(self, solver: Solver, regions: list[Region], clock: Clock) -> list[Region]:
+        time = PassingTime(solver, clock)
         regions = time.without_stopping_alternatives(regions)
         fine = None
         # The spec may be usable only with values for the durations that are not solved for.
-        with suppress(InputError, TooLarge):
-            fine = self._for_any_tick(solver, regions, seconds / 2)
+        with suppress(InputError, TooLarge), clock.turn(clock.share(2 / 3)):
+            fine = self._for_any_tick(solver, regions, clock)
         if fine is None:
             solver.free = replace(solver.free, whole_ticks=True)
         elif not solver.has_values(fine):
@@ -110,7 +107,7 @@ class Problem:
         return regions
 
     def _for_any_tick(
-        self, solver: Solver, regions: list[Region], seconds: float
+        self, solver: Solver, regions: list[Region], clock: Clock
     ) -> list[Region] | None:
         """Return the regions for a condition that is proved to hold for multiples of all durations.
 
@@ -128,14 +125,14 @@ class Problem:
         general, found = solver, regions
         if values:
             names = [*self.free.names, *(term.data.name for term in values)]
-            general, found = self._searched(names, seconds)
+            general, found = self._searched(names, clock)
         fine = scalable(found, durations)
         if fine is None or any(least < 0 for _, least in general.free.minimums):
             return None
         # Unless it is changed here, the check itself proves the condition.
-        if (values or fine != regions) and not general.proves(fine, seconds):
+        if (values or fine != regions) and not general.proves(fine, clock.remaining):
             return None
-        return solver.pruned([*regions, *with_values(fine, values)], countdown(seconds))
+        return solver.pruned([*regions, *with_values(fine, values)], clock.remaining)
 
     def _timing_without_values(self) -> Timing | None:
         """Free as many constants as the compiler allows, since it writes the others as literals."""

@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.specs.clock_end import timing_of
 from quorate.checker.specs.slotted_model import race_model
 from quorate.checker.specs.solving import Solver
@@ -12,7 +13,6 @@ from quorate.engines.arithmetic.races import RaceSearch, outside
 from quorate.engines.arithmetic.regions import Region
 from quorate.engines.arithmetic.steps import GaveUp
 from quorate.spec.instance import SpecInstance
-from quorate.system.cpu_time import countdown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.linear import Linear
 
@@ -52,13 +52,10 @@ def with_values(regions: Sequence[Region], values: Mapping[fo.Term, int]) -> Ite
 
 
 class PassingTime:
-    """Tests whether time can go on after each action of the races that a `solver` has found.
+    """Tests whether time can go on after each action of the races that a `solver` has found."""
 
-    Each search may take `seconds`.
-    """
-
-    def __init__(self, solver: Solver, seconds: float) -> None:
-        racing, self._seconds = solver.racing(), seconds
+    def __init__(self, solver: Solver, clock: Clock) -> None:
+        racing, self._clock = solver.racing(), clock
         actions = [*{name: None for names in racing.values() for name in names}]
         self._search = _watching(next(iter(racing)), actions)
         self._most_steps = solver.longest_race + _SPARE_STEPS
@@ -67,13 +64,14 @@ class PassingTime:
         self._watched = {
             name: is_watched
             for name, is_watched in zip(actions, watched, strict=True)
-            if self._passes(is_watched, self._most_steps)
+            if self._passes(is_watched, self._most_steps) is not False
         }
 
-    def _passes(self, condition: fo.Term, steps: int) -> bool:
+    def _passes(self, condition: fo.Term, steps: int) -> bool | None:
+        """Return None if the search runs out of time."""
         with suppress(GaveUp):
-            return self._search.has_race(condition, steps, countdown(self._seconds))
-        return False
+            return self._search.has_race(condition, steps, self._clock.counting(1 / 4))
+        return None
 
     def stops_after(self, condition: fo.Term) -> str:
         """Return an action after which time was not seen to pass under the condition, or ""."""

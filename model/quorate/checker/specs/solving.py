@@ -12,6 +12,7 @@ from itertools import count, product
 
 from quorate.checker.deciding.any_size import AnySizeProver
 from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.inferred import LemmaFinder, Safety
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.specs.claims import claim_name
@@ -147,28 +148,28 @@ class Solver:
                 searched.setdefault(str(sizes), replace(self._general, sizes=sizes))
         return {search_of(own, self._methods): own for own in searched.values()}
 
-    def find(self, seconds: float) -> list[Region]:
+    def find(self, clock: Clock) -> list[Region]:
         """Return the regions of unsafe values that were found in time."""
         with suppress(GaveUp):
-            self._search(countdown(seconds / 2))
+            self._search(clock.counting(1 / 2))
         if self._without_safe_values():
             return [()]
-        regions = self._simplified(countdown(seconds / 8))
+        regions = self._simplified(clock.counting(1 / 4))
         is_general = ANY in self._general.sizes.values()
-        if is_general and not self._is_general(regions, countdown(seconds / 4)):
+        if is_general and not self._is_general(regions, clock.counting(1 / 2)):
             self._keep_listed_sizes()
             is_formula = self._lengths and all(len(region) == 1 for region in regions)
             if not is_formula:
                 self._forget_other_sizes()
-                regions = self._simplified(countdown(seconds / 8))
+                regions = self._simplified(clock.counting(1 / 4))
         return regions
 
-    def settings_for(self, regions: Sequence[Region], seconds: float) -> Settings:
+    def settings_for(self, regions: Sequence[Region], clock: Clock) -> Settings:
         """Return the settings under which the check proves the condition."""
-        free = self._explained(regions, countdown(seconds / 8))
+        free = self._explained(regions, clock.counting(1 / 3))
         free = replace(free, minimums=self._needed_minimums(regions))
         example = self._example(self._listed[0], outside(regions), self._has_defaults)
-        stopped = self._stopped_action(free, countdown(seconds / 4))
+        stopped = self._stopped_action(free, clock.remaining)
         return replace(self._settings, free=replace(free, example=example, stopped=stopped))
 
     def example(self, condition: fo.Term, remaining: Remaining) -> Scope | None:
@@ -310,7 +311,7 @@ class Solver:
                 return False
         return True
 
-    def proves(self, regions: Sequence[Region], seconds: float) -> bool:
+    def proves(self, regions: Sequence[Region], remaining: Remaining) -> bool:
         """Whether a check would prove the properties for the values outside the regions."""
         example = self._example(self._listed[0], outside(regions), self._has_defaults)
         free = replace(self.free, condition=condition_text(regions, self.names), example=example)
@@ -319,7 +320,8 @@ class Solver:
         claims = (claim for instance in general or instances for claim in claims_of(instance))
         names = {NO_ERRORS, *map(claim_name, self._methods)}
         queries = ([Query(claim, QueryKind.CLAIM)] for claim in claims if claim.name in names)
-        answers = (next(decide_batch(query, seconds, certify=False)).answer for query in queries)
+        results = (next(decide_batch(query, remaining(), certify=False)) for query in queries)
+        answers = (result.answer for result in results)
         return all(isinstance(answer, ProofFound) and not answer.bounds for answer in answers)
 
     def _is_general(self, regions: Sequence[Region], remaining: Remaining) -> bool:

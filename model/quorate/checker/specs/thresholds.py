@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import partial
 from itertools import product
 
+from quorate.checker.deciding.clock import Clock
 from quorate.checker.specs.solving import Solver, near_miss, places_outside, search_of
 from quorate.engines.arithmetic.conditions import condition_text, pruned
 from quorate.engines.arithmetic.races import RaceSearch, outside
@@ -15,7 +16,6 @@ from quorate.engines.arithmetic.weights import NotWeighable, WeightedSearch, len
 from quorate.engines.contract import Remaining
 from quorate.spec.free_constants import NearMiss
 from quorate.spec.instance import SpecInstance
-from quorate.system.cpu_time import countdown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.linear import Linear
 
@@ -46,10 +46,10 @@ class ThresholdSolver(Solver):
     def _has_size(self, size: int) -> fo.Term:
         return fo.equal(length_of(self._sort), fo.number(size))
 
-    def find(self, seconds: float) -> list[Region]:
-        regions = super().find(seconds)
+    def find(self, clock: Clock) -> list[Region]:
+        regions = super().find(clock)
         if not regions or not all(
-            self._near_miss(r, regions, countdown(seconds / 8)) for r in regions
+            self._near_miss(r, regions, clock.counting(1 / 2)) for r in regions
         ):
             raise NotWeighable
         return regions
