@@ -8,6 +8,7 @@ import pytest
 
 import quorate as q
 from quorate.checker.deciding.clock import AFTER_FAILURE, ALLOWANCE, Clock
+from quorate.checker.parallel.run import run
 from quorate.checker.progress import Progress
 from quorate.checker.query import LeftUndecided, Query, QueryKind
 from quorate.checker.results import Result
@@ -111,11 +112,17 @@ def test_the_progress_line_names_a_failure_at_once():
 
 
 @pytest.mark.slow
-def test_a_later_size_gets_only_what_the_first_has_left():
-    report = q.check(LEASE, claims="lease-is-exclusive", limits=q.Limits(3))
-    first, later = report.results
-    assert (first.is_undecided, later.is_undecided, first.query.share) == (True, True, 0.75)
-    assert later.query.share == pytest.approx(max(0.25, 1 - first.cpu_seconds / 3))
+def test_a_later_size_gets_only_what_the_first_has_left(monkeypatch):
+    shares = []
+
+    def recording_run(queries, *arguments, **options):
+        shares.extend(query.share for query in queries)
+        return run(queries, *arguments, **options)
+
+    monkeypatch.setattr("quorate.checker.deciding.solve.run", recording_run)
+    first, later = q.check(LEASE, claims="lease-is-exclusive", limits=q.Limits(3)).results
+    assert (first.is_undecided, later.is_undecided) == (True, True)
+    assert shares == pytest.approx([0.75, max(0.25, 1 - first.cpu_seconds / 3)])
 
 
 @pytest.mark.slow
