@@ -6,7 +6,7 @@ from dataclasses import replace
 from itertools import chain, combinations
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from quorate.families.windows.availability.fault_sets import fault_sets
@@ -15,6 +15,7 @@ from quorate.families.windows.config import (
     Exposure,
     Failing,
     Node,
+    NodeAndDiskMajority,
     NodeAndFileShareMajority,
     NodeMajority,
     Site,
@@ -67,6 +68,8 @@ class Happening:
             case Failing.LINK:
                 side = frozenset(self.cluster.nodes_in("Berlin"))
                 at = self.cluster.witness.site if self.cluster.witness is not None else None
+                if at is not None:  # A disk is also reached over the link to its site.
+                    now = replace(now, paths=now.paths.intersection(self.cluster.nodes_in(at)))
                 share = {None: "both sides", "Berlin": "the side cut off", "Bonn": "the other side"}
                 return self.reference.partition(now, side, share[at], winner)
         raise AssertionError(one)
@@ -98,8 +101,20 @@ def in_two_sites(draw: st.DrawFn) -> Cluster:
     return replace(cluster, nodes=nodes, witness=witness, sites=sites)
 
 
+DISK_BEHIND_A_LINK = Cluster(
+    "c",
+    (Node("A", votes=0, site="Berlin"), Node("B", votes=0, site="Bonn")),
+    NodeAndDiskMajority(),
+    Witness("W", WitnessKind.DISK, ("A", "B"), site="Berlin"),
+    sites=(Site("Berlin"), Site("Bonn")),
+    version=WindowsVersion.WINDOWS_2016,
+    dynamic_quorum=False,
+)
+
+
 @pytest.mark.slow
 @examples(20)
+@example(DISK_BEHIND_A_LINK)
 @given(clusters(sizes=(1, 2, 3)) | in_two_sites())
 def test_counted_survival_agrees_with_the_reference_model(cluster):
     """With static votes, for every two and three components that can fail."""
