@@ -159,13 +159,18 @@ def test_compare(form, outcome):
     assert_reports(quorate("compare", old, new, *FORMATS.split()), outcome, FORMAT_FILES)
 
 
+def undecided(_query):
+    """Stands in for a worker's task, which is sent by name and so reaches a spawned process too."""
+    return "unknown"
+
+
 @pytest.mark.parametrize("outcome", CODES)
 @pytest.mark.parametrize("form", BOTH)
 def test_recheck(form, outcome, monkeypatch):
     quorate("verify", written("claims.py", "pass", form, "old"), "--certificates", "certificates")
     against = written("claims.py", "fail" if outcome == "fail" else "pass", form)
     if outcome == "unknown":
-        monkeypatch.setattr("quorate.analysis.recheck.ask_solver", lambda *_: "unknown")
+        monkeypatch.setattr("quorate.analysis.recheck._solve", undecided)
     assert_reports(quorate("recheck", "certificates", "--against", against), outcome, {})
 
 
