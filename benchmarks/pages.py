@@ -20,7 +20,7 @@ from benchmarks.proxmox import proxmox_folder
 from benchmarks.run import PAGE, ROOT, machine, replaced, timed
 
 MOST_MEGABYTES, MOST_SECONDS = 3.0, 2.0
-BROWSERS = ("chromium", "chromium-browser", "google-chrome")
+BROWSERS = ("chromium", "chromium-browser", "chromium-headless-shell", "google-chrome")
 
 _PAINTED = "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))"
 

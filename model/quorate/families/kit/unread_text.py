@@ -242,7 +242,8 @@ def _terms_in(
         yield from commands_in(statement)
         yield from (file[0] for file in files.finditer(statement) if _is_written(file))
         rest = "" if is_of_other_program else _READS.sub(" ", statement)
-        yield from _settings_in(rest, terms, is_code=is_code)
+        if terms.settings:  # Looking at every word is slow.
+            yield from _settings_in(rest, terms, is_code=is_code)
         if not is_code:
             # Playbooks and alert rules are named after a product too, but have no such path.
             yield from re.findall(rf"(?i){'' if is_saved else '/'}({terms.files})", rest)
