@@ -66,7 +66,7 @@ SHARE = 1 / 2
 of the limit for all queries together."""
 MOST = 3 / 4
 """The part for the main phase, after which only brief ones follow."""
-_FOR_FAILED_STEP = 1.0
+_FOR_FAILED_STEP = 3.0
 """The least seconds for a counterexample to induction, without which UNKNOWN is of little help."""
 CHECKING, WARNING, SHORTENING = 500, 5000, 20_000
 """The calls of a search that checks a proof, that looks for a deadlock to warn of, and
