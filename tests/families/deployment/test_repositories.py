@@ -6,6 +6,8 @@ import pytest
 
 import quorate
 from quorate.errors import InputError
+from quorate.families.deployment.relevance import terms_of_deployment
+from quorate.families.kit.unread_text import lines_in
 from quorate.report.text.summary import verdict_line
 from tests.families.databases.inputs import PATRONI, SENTINEL, conditions, notes, unknown
 
@@ -64,6 +66,25 @@ def test_a_mounted_custom_conf_is_checked(load):
 @pytest.mark.parametrize("line", ["", "ufw deny 6379", "firewall-cmd --remove-port=6379/tcp"])
 def test_only_a_command_that_closes_a_port_prevents_proofs(load, line):
     assert ("not-read" in notes(load(SENTINEL | {"firewall": OPEN_PORTS + line}))) == bool(line)
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "docker service scale db=1",
+        "KUBECTL patch sts db -p '{}'",
+        "ufw deny 80",
+        "/sbin/iptables -A INPUT -j DROP",
+        "firewall-cmd --remove-port=80/tcp",
+        "echo x >> Stack.yml",
+        "db-0 0/1 CrashLoopBackOff",
+        "dial tcp: Connection refused",
+    ],
+)
+def test_a_change_or_a_failure_counts_in_a_text_that_names_no_product(line):
+    terms = [terms_of_deployment(["Stack.yml"])]
+    assert not lines_in("uptime\n", "notes.txt", terms)
+    assert [found.place.line for found in lines_in(f"uptime\n{line}\n", "notes.txt", terms)] == [2]
 
 
 @pytest.mark.slow

@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from importlib import import_module
 from itertools import islice
 from pathlib import Path, PurePosixPath
@@ -106,6 +106,7 @@ class Reading(Doubts):
         self._needed: list[Text] = []
         """The texts that matter whatever they say, because the cluster uses them."""
         self._terms = terms_of(family.product)
+        self._is_part = cache(partial(matters_as_a_whole, terms=self._terms))
         self.outline: Callable[[], tuple[Deployment, Reading]] | None = None
         self.outline_conditions: list[str] = []
         """What else must be true for the members to have been counted correctly."""
@@ -246,7 +247,7 @@ class Reading(Doubts):
         if text.text:
             return False
         is_status = may_be_output(text.path) and self._is_status(text_of(text.path))
-        return is_status or matters_as_a_whole(text.path, self._terms)
+        return is_status or self._is_part(text.path)
 
     def _lines_in(self, text: Text) -> Sequence[UnreadLine]:
         terms = (*self._terms, terms_of_deployment(self._used))

@@ -58,6 +58,8 @@ _CHANGES_MEMBERS = (
     r"\b(?:compose|service|kubectl)(?=\b.{0,200}[ -]scale\b)|\bkubectl(?=.{0,200} patch\b)",
     r"\b(?:ufw|iptables|firewall-cmd)(?=.{0,200}(?:deny|drop|reject|remove-port))",
 )
+_IN_EACH_CHANGE = r"\b(?:scale|patch|ufw|iptables|firewall-cmd)"
+"""Each of those commands has one of these words. Files without any are skipped quickly."""
 _FAILURES = r"connection refused|no route to host|CrashLoopBackOff|\bunhealthy\b"
 
 
@@ -85,8 +87,9 @@ def may_be_status(command: str) -> bool:
 
 def terms_of_deployment(used: Collection[str]) -> Terms:
     """Return the terms that change any database which consists of the files named `used`."""
-    names = "|".join(map(re.escape, sorted(used)))
-    return Terms("", written=names or "(?!)", commands=_CHANGES_MEMBERS, statuses=_FAILURES)
+    names = "|".join(map(re.escape, sorted(used))) or "(?!)"
+    keywords = f"{_IN_EACH_CHANGE}|{names.lower()}|{_FAILURES.lower()}"
+    return Terms(keywords, written=names, commands=_CHANGES_MEMBERS, statuses=_FAILURES)
 
 
 def matters_as_a_whole(path: Path, terms: Sequence[Terms]) -> bool:
