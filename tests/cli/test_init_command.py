@@ -117,8 +117,8 @@ def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     assert Path(arguments[1]).stem == name
     checked = quorate(*arguments, cwd=tmp_path)
     assert checked.returncode == 0, checked.stdout
-    # A manual recovery site adds a line to the proofs and up to two to the estimate.
-    most_lines = 27 if "recovered by hand" in checked.stdout else 24
+    # A manual recovery site adds a line to the proofs and another to the estimate.
+    most_lines = 26 if "recovered by hand" in checked.stdout else 24
     assert height(checked.stdout) <= most_lines, checked.stdout
     if name == "pacemaker-sap-hana":
         # No file shows which network leads to the SBD disk.

@@ -193,20 +193,26 @@ class Estimate:
             is_reported = self.wait.unknown == self.loaded.why_survival_is_unknown
             why = "" if is_reported else f", because {self.wait.unknown}"
             return escaped(f"The wait and the data loss are unknown{why}.")
+        clients = (f"Clients may wait {p.time} longer ({p.what})." for p in self.client_waits)
+        sentences = (*self._wait_sentences(), *self._loss_sentences(worst), *clients)
+        return escaped(" ".join(sentences))
+
+    def _loss_sentences(self, worst: Takeover) -> list[str]:
+        """Describe the first fault that needs an operator, and the one that loses most data."""
         stranded = [takeover for takeover in self.takeovers if takeover.outages][:1]
-        when = "In that case" if [worst] == stranded else f"If {worst.clause}"
-        data = f"{when}, {worst.data.loss.text}."
+        outages = [f"{_outage(takeover)}." for takeover in stranded]
         if worst.data.loss is DataLoss.NONE:
-            data = "No fault that must be survived loses data."
-        elif worst.data.loss is DataLoss.ALL and "" not in worst.losses:
+            return [*outages, "No fault that must be survived loses data."]
+        if worst.data.loss is DataLoss.UNKNOWN:
+            return [*outages, f"Data loss is {worst.data.text}."]
+        loss = worst.data.loss.text
+        if worst.data.loss is DataLoss.ALL and "" not in worst.losses:
             # The proofs beside this sentence may be about other services.
             losers = [name for name, data in worst.losses.items() if data.loss is DataLoss.ALL]
-            data = f"{when}, {worst.data.loss.text} for {enumerated(abridged(losers, 3))}."
-        elif worst.data.loss is DataLoss.UNKNOWN:
-            data = f"Data loss is {worst.data.text}."
-        outages = (f"{_outage(takeover)}." for takeover in stranded)
-        clients = (f"Clients may wait {p.time} longer ({p.what})." for p in self.client_waits)
-        return escaped(" ".join((*self._wait_sentences(), *outages, data, *clients)))
+            loss += f" for {enumerated(abridged(losers, 3))}"
+        if [worst] == stranded:
+            return [f"{_outage(worst)}, and {loss}."]
+        return [*outages, f"If {worst.clause}, {loss}."]
 
     def _wait_sentences(self) -> Iterator[str]:
         wait = self.wait

@@ -197,7 +197,7 @@ class Waits:
             yield Part(what, 0, most, "T4", lists_all.key, lists_all.place)
             return
         ttl = self._settings.get("HostRecordTTL", role.name)
-        what = "the DNS time-to-live after a change of subnet"
+        what = "the DNS TTL after a change of subnet"
         doubt = ", which was not read and may be longer" if ttl.is_unknown else ""
         yield Part(what + doubt, 0, ttl.value, "T4", ttl.key, ttl.place)
 
