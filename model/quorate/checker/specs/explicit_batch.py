@@ -13,7 +13,7 @@ from quorate.checker.claim import Expectation
 from quorate.checker.deciding.accept import by_exhaustion, for_any_size
 from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.deciding.certify import manifest_path, statement
-from quorate.checker.deciding.clock import Clock
+from quorate.checker.deciding.clock import ALLOWANCE, Clock
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind
@@ -66,8 +66,6 @@ SHARE = 1 / 2
 of the limit for all queries together."""
 MOST = 3 / 4
 """The part for the main phase, after which only brief ones follow."""
-_FOR_FAILED_STEP = 3.0
-"""The least seconds for a counterexample to induction, without which UNKNOWN is of little help."""
 CHECKING, WARNING, SHORTENING = 500, 5000, 20_000
 """The calls of a search that checks a proof, that looks for a deadlock to warn of, and
 that looks for a shorter run."""
@@ -387,7 +385,11 @@ def with_failed_step(result: Result, spec: CompiledSpec, fixed: Sizes, clock: Cl
     is_safety = name == NO_ERRORS or isinstance(spec.properties.get(name), Safety)
     if not is_safety or clock.is_hurried:
         return result
-    remaining = countdown(max(clock.share(SHARE), min(_FOR_FAILED_STEP, clock.for_checking())))
+    # Without this step, UNKNOWN is of little help, so the search may use the allowance. The query
+    # for any size has a small share of it, but must try many sizes to find the smallest step.
+    is_any_size = any(sort.name not in fixed for sort in spec.system.sorts)
+    least = ALLOWANCE if is_any_size else min(ALLOWANCE, clock.for_checking())
+    remaining = countdown(max(clock.share(SHARE), least))
     step = StepFinder(spec, fixed, remaining).find(name)
     return replace(result, induction=describe(step) if step else None)
 
