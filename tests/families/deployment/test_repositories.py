@@ -79,12 +79,15 @@ def test_only_a_command_that_closes_a_port_prevents_proofs(load, line):
         "echo x >> Stack.yml",
         "db-0 0/1 CrashLoopBackOff",
         "dial tcp: Connection refused",
+        "dial tcp: connection  refused",
+        "no route\tto host",
+        "${TOOL}tables -A INPUT -j DROP",
     ],
 )
 def test_a_change_or_a_failure_counts_in_a_text_that_names_no_product(line):
     terms = [terms_of_deployment(["Stack.yml"])]
-    assert not lines_in("uptime\n", "notes.txt", terms)
-    assert [found.place.line for found in lines_in(f"uptime\n{line}\n", "notes.txt", terms)] == [2]
+    assert not lines_in("TOOL=ip\n", "notes.txt", terms)
+    assert [found.place.line for found in lines_in(f"TOOL=ip\n{line}\n", "notes.txt", terms)] == [2]
 
 
 @pytest.mark.slow

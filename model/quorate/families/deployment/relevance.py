@@ -58,9 +58,9 @@ _CHANGES_MEMBERS = (
     r"\b(?:compose|service|kubectl)(?=\b.{0,200}[ -]scale\b)|\bkubectl(?=.{0,200} patch\b)",
     r"\b(?:ufw|iptables|firewall-cmd)(?=.{0,200}(?:deny|drop|reject|remove-port))",
 )
-_IN_EACH_CHANGE = r"\b(?:scale|patch|ufw|iptables|firewall-cmd)"
-"""Each of those commands has one of these words. Files without any are skipped quickly."""
 _FAILURES = r"connection refused|no route to host|CrashLoopBackOff|\bunhealthy\b"
+_KEYWORDS = r"scale|patch|ufw|iptables|firewall-cmd|refused|route|crashloop|unhealthy|\$"
+"""Each of those commands and failures has one of these words, unless a variable supplies it."""
 
 
 def configures_other_program(path: Path) -> bool:
@@ -88,7 +88,7 @@ def may_be_status(command: str) -> bool:
 def terms_of_deployment(used: Collection[str]) -> Terms:
     """Return the terms that change any database which consists of the files named `used`."""
     names = "|".join(map(re.escape, sorted(used))) or "(?!)"
-    keywords = f"{_IN_EACH_CHANGE}|{names.lower()}|{_FAILURES.lower()}"
+    keywords = f"{_KEYWORDS}|{names.lower()}"
     return Terms(keywords, written=names, commands=_CHANGES_MEMBERS, statuses=_FAILURES)
 
 
