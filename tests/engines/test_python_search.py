@@ -3,6 +3,7 @@
 import textwrap
 from dataclasses import replace
 from random import Random
+from unittest.mock import patch
 
 import pytest
 from hypothesis import given, note, reject
@@ -11,6 +12,7 @@ from hypothesis import strategies as st
 from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.specs import python_checker
+from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.files import claims_of
 from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
@@ -324,7 +326,8 @@ def test_liveness_agrees_with_the_symbolic_engines(seed):
     note(methods)
     spec = instance("at: Annotated[int, q.Range(0, 3)] = 0", *methods)
     claim = next(claim for claim in claims_of(spec) if claim.name == "live")
-    (symbolic,) = decide_batch([Query(claim, QueryKind.CLAIM)], 60, certify=False)
+    with patch.object(ExplicitBatch, "of", return_value=None):
+        (symbolic,) = decide_batch([Query(claim, QueryKind.CLAIM)], 60, certify=False)
     assert symbolic.answer.engine != "python"
     expected = {ProofFound: Exhausted, Refuted: Refuted}[type(symbolic.answer)]
     assert type(verdict(spec, "live")) is expected
