@@ -183,6 +183,70 @@ def test_a_known_omission_is_no_bug_and_can_be_accepted(tmp_path):
     assert 'not "crash A" or "crash B"' in recovery(STRICT_PAIR + ACCEPTANCE).condition
 
 
+THREE_SITES = """
+version = "2022"
+sites = ["East", "North", "West"]
+quorum.mode = "node-majority"
+nodes = [
+    { name = "A", site = "North" },
+    { name = "B", site = "North", votes = 0 },
+    { name = "C", site = "North", votes = 0 },
+    { name = "D", site = "East", votes = 0 },
+    { name = "E", site = "West" },
+    { name = "F", site = "West" },
+]
+[[groups]]
+name = "G"
+resources = [{ name = "G", kind = "generic-service", possible_owners = ["A", "B"] }]
+"""
+
+
+@pytest.mark.usefixtures("without_fixes")
+def test_a_dropped_site_may_keep_quorum_without_the_role(tmp_path):
+    (tmp_path / "c.toml").write_text(THREE_SITES, "utf-8")
+    [result] = quorate.check(
+        tmp_path / "c.toml", claims=["can-run-after-cut(North - West)"]
+    ).results
+    assert "does not cover a dropped site that keeps quorum by itself" in result.reason
+
+
+PAIR = """
+totem {
+    version: 2
+    cluster_name: pair
+}
+nodelist {
+    node {
+        nodeid: 1
+        ring0_addr: 192.0.2.1
+    }
+    node {
+        nodeid: 2
+        ring0_addr: 192.0.2.2
+    }
+}
+quorum {
+    provider: corosync_votequorum
+    auto_tie_breaker: 1
+}
+"""
+
+
+def test_only_the_cut_of_a_last_link_is_compared_with_disconnect(tmp_path):
+    def withdrawn_by_disconnect(conf):
+        loaded = quorate.load(conf)
+        results = solve(Selection.of(loaded, ("survives-cut",)), quorate.Limits())
+        assert results[0].is_proved
+        cuts = loaded.family.further_takeovers(loaded, "disconnect")
+        planted = [replace(cut, outages=("",), is_split_brain=False) for cut in cuts]
+        assert planted
+        return withdrawn(cross_checked(loaded, results, planted.copy))
+
+    (tmp_path / "corosync.conf").write_text(PAIR, "utf-8")
+    assert withdrawn_by_disconnect(tmp_path / "corosync.conf") == {"survives-cut"}
+    assert withdrawn_by_disconnect(THREE_NODES) == set()
+
+
 RULED_APART = """
 version = "2022"
 nodes = ["A", "B", "C", "D", "E"]

@@ -127,6 +127,9 @@ class ClaimKind:
 
     Examples are the loss of a particular link, and the first of several kinds of fault in order.
     """
+    is_milder_than_step: bool = field(default=False, compare=False)
+    """Whether the claim's fault breaks less than its `what-if` step, as when one of two links
+    fails. The outcomes of that step then say nothing about the claim."""
 
 
 @dataclass(frozen=True, kw_only=True)

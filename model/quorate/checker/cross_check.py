@@ -81,7 +81,7 @@ def cross_checked(
 def survival_of(claim: Claim, types: PropertyTypes | None) -> Survival | None:
     """Return what the claim promises after a single fault, if anything."""
     declared = type_of(claim.name, types)
-    if not (declared and declared.promises):
+    if not (declared and declared.promises) or claim.is_milder_than_step:
         return None
     fault = claim.first_fault or SingleFault(declared.fault or "")
     # A shutdown is a planned stop that the cluster cannot refuse.

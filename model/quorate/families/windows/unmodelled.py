@@ -20,6 +20,8 @@ from quorate.families.windows.membership.claims.survival import (
     survivability,
     survives_witness_host,
 )
+from quorate.families.windows.membership.labels import ActionLabel
+from quorate.families.windows.membership.scenario import MembershipScenario
 from quorate.families.windows.names import MISTAKES, YIELDING
 from quorate.families.windows.property_types import PROPERTIES
 from quorate.families.windows.readers import Imported, Touches, Unmodelled
@@ -171,8 +173,17 @@ def left_out(cluster: Cluster, claim: Claim) -> Iterator[str]:
             or cluster.keepers(role),
             "owners on which the role cannot start": len(cluster.runs_whole(role)) < len(owners),
             "a manual start": not role.auto_start,
+            "a dropped site that keeps quorum by itself": _drops_nodes_singly(claim),
         }
         yield from (need for need in applies if applies[need])
+
+
+def _drops_nodes_singly(claim: Claim) -> bool:
+    """Whether the claim separates two sites that both reach a third, one connection at a time."""
+    return (
+        isinstance(claim.scenario, MembershipScenario)
+        and ActionLabel.LINK_FAILURE in claim.scenario.assumptions.in_order
+    )
 
 
 def settings_about(config: Imported, group: Group) -> Iterator[Unmodelled]:

@@ -131,6 +131,7 @@ def _claim(scenario: PartialScenario, method: str, name: str, **parts: Any) -> C
 
 def _survives(scenario: PartialScenario) -> Claim:
     what, mutants = _FAULTS[scenario.fault][scenario.times > 1].format(scenario.times), []
+    has_spare_link = scenario.links > scenario.times and not is_severed_pair(scenario.subject)
     if scenario.fault != "cut":
         mutants.append(
             scenario.mutant("NEEDS_ALL", "quorum needs every vote", proof.NeedsEveryVote)
@@ -145,6 +146,7 @@ def _survives(scenario: PartialScenario) -> Claim:
         sentence=f"some node stays quorate in a stable membership if {what}",
         why="no service can run without quorum",
         violation="no node has kept a stable quorum",
+        is_milder_than_step=scenario.fault == "cut" and has_spare_link,
         remedy=_link_remedy(scenario.subject) if scenario.fault == "cut" else "",
         mutants=tuple(mutants),
         topic=Topic(
