@@ -124,7 +124,8 @@ def verdicts_and_fix(loaded):
     if all(mark is not Mark.FAIL for _, mark in verdicts.values()):
         return verdicts, []
     advice = first_fix(loaded, results, LIMITS, Progress())
-    assume(advice.repairs or not advice.not_finished)
+    # How far a search gets within its work limit depends on the order of the nodes.
+    assume(not advice.not_finished)
     decisions = (text for repair in advice.repairs[:1] for text in repair.decisions)
     return verdicts, sorted(map(kind_of_fix, decisions))
 

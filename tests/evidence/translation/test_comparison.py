@@ -1,9 +1,9 @@
 """The comparison with CPython finds mistranslations wherever they hide, and has no false alarms."""
 
+import math
 import os
 import subprocess
 import sys
-from contextlib import suppress
 from pathlib import Path
 
 import pytest
@@ -19,6 +19,7 @@ from quorate.spec.compiler.omissions import Omissions
 from quorate.spec.instance import SpecInstance
 from quorate.system.first_order import grounding, translation
 from quorate.system.first_order.evaluation import _RULES
+from quorate.system.first_order.solver import Solver, Unsatisfiable
 from quorate.system.first_order.terms import Op
 from tests.evidence.translation import mutants
 from tests.evidence.translation.examples import EXAMPLES, for_any_size, spec_of, translations
@@ -203,6 +204,14 @@ def test_no_construct_raises_a_false_alarm(example):
 GENERATED = {kind: extended_steps(kind) for kind in ("extended", "derived")}
 
 
+def is_enabled_at_a_small_size(compiled, name):
+    system = compiled.spec.system
+    [guard] = (action.guard for action in system.actions if action.name == name)
+    sizes = ({sort.name: size for sort in system.sorts} for size in range(1, 5))
+    answers = (Solver(system.sorts, fixed).check([guard], math.inf) for fixed in sizes)
+    return not all(isinstance(answer, Unsatisfiable) for answer in answers)
+
+
 @pytest.mark.parametrize("kind", [*GENERATED, *more(KINDS)])
 @examples(2, suppress_health_check=list(HealthCheck))
 @given(st.data())
@@ -212,9 +221,13 @@ def test_no_generated_spec_raises_a_false_alarm(kind, data):
     except q.InputError:
         reject()
     for compiled in every:
-        # A random guard that a slice leaves out may never be true.
-        with suppress(() if compiled.is_whole else NotCompared):
+        try:
             compare(compiled)
+        except NotCompared as refusal:
+            # A random guard may never be true. z3 cannot show that if a slice leaves the guard
+            # out, and cannot always show it for any size.
+            if compiled.is_whole and is_enabled_at_a_small_size(compiled, refusal.args[0]):
+                raise
 
 
 @pytest.mark.parametrize(
