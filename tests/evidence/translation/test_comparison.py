@@ -14,10 +14,11 @@ import quorate as q
 from quorate.checker.deciding.accept import objection_to
 from quorate.checker.specs.model import SpecModel
 from quorate.evidence.translation.agreement import Disagreement
+from quorate.evidence.translation.expectations import SOLVER_SECONDS
 from quorate.evidence.translation.exploration import NotCompared, compare
 from quorate.spec.compiler.omissions import Omissions
 from quorate.spec.instance import SpecInstance
-from quorate.system.first_order import grounding, translation
+from quorate.system.first_order import grounding, solver, translation
 from quorate.system.first_order.evaluation import _RULES
 from quorate.system.first_order.solver import Solver, Unsatisfiable
 from quorate.system.first_order.terms import Op
@@ -202,6 +203,18 @@ def test_no_construct_raises_a_false_alarm(example):
 
 
 GENERATED = {kind: extended_steps(kind) for kind in ("extended", "derived")}
+
+
+def test_no_query_of_the_comparison_can_run_forever(monkeypatch):
+    limits, solved = [], solver.solved
+
+    def noted(z3_solver, seconds, *assumed):
+        limits.append(seconds)
+        return solved(z3_solver, seconds, *assumed)
+
+    monkeypatch.setattr(solver, "solved", noted)
+    compare(for_any_size(spec_of("quorum_write")))
+    assert max(limits) <= SOLVER_SECONDS
 
 
 def is_enabled_at_a_small_size(compiled, name):

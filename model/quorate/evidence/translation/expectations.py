@@ -3,7 +3,6 @@
 A symbol without a table is a hidden input, such as a pick of `q.choose`, and may have any value.
 """
 
-import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -24,6 +23,8 @@ QUICK, PATIENT = 10_000, 300_000
 """Limits on the terms that one expectation may compute."""
 SOLVER_WORK = 4000
 """A call of z3 counts as much as computing this many terms."""
+SOLVER_SECONDS = 30
+"""z3's resource limit ends a call much sooner, except in a rare query whose work it undercounts."""
 _WIDE = 40
 """A range with more numbers is enumerated only within a window, like all integers."""
 
@@ -130,7 +131,7 @@ class Expectation:
             formulas += _has_only(sort, members)
         self.work += SOLVER_WORK
         with suppress(UntranslatableError, RecursionError):
-            answer = solver.check([fo.and_(*formulas)], math.inf, attempts=1)
+            answer = solver.check([fo.and_(*formulas)], SOLVER_SECONDS, attempts=1)
             if not isinstance(answer, Undecided):
                 return not isinstance(answer, Unsatisfiable)
         return None

@@ -21,7 +21,7 @@ from quorate.errors import EvidenceError, InputError
 from quorate.evidence.translation.agreement import Agreement, Translation, place_in
 from quorate.evidence.translation.backends import check_backend
 from quorate.evidence.translation.boundaries import Outcome, affordable, boundaries, is_majority
-from quorate.evidence.translation.expectations import SOLVER_WORK, TooMuchWork
+from quorate.evidence.translation.expectations import SOLVER_SECONDS, SOLVER_WORK, TooMuchWork
 from quorate.evidence.translation.samples import EndlessCall, Samples, locals_of
 from quorate.evidence.translation.solutions import encodes_values, numbers_in, read_by, solutions
 from quorate.spec.compiler import Reachable, Response, logic
@@ -436,7 +436,7 @@ class _Exploration:
         with suppress(UntranslatableError):
             solver = Solver(self._spec.system.sorts, self._translation.fixed)
             encodes = encodes_values(goal.formula, self._layouts(goal.method))
-            answer = solver.check([goal.formula, encodes], math.inf, attempts=3)
+            answer = solver.check([goal.formula, encodes], SOLVER_SECONDS, attempts=3)
             if isinstance(answer, Unsatisfiable):
                 return True
             if isinstance(answer, Model) and self._solve(goal, answer.sizes):

@@ -7,6 +7,7 @@ from itertools import product
 from typing import Any
 
 from quorate.evidence.translation.expectations import (
+    SOLVER_SECONDS,
     TooMuchWork,
     applications,
     is_in,
@@ -33,7 +34,7 @@ def solutions(
     layouts, encodes = read_by(formula, layouts), encodes_values(formula, layouts)
     symbols = [symbol for layout in layouts.values() for symbol in layout.symbols]
     for asked, window in _attempts(fo.and_(formula, encodes), insists=insists):
-        model = python.solver.check([asked], math.inf, attempts=3 if insists else 1)
+        model = python.solver.check([asked], SOLVER_SECONDS, attempts=3 if insists else 1)
         if isinstance(model, Model):
             tables = {s: _ModelTable(s, model, _rows(s, asked, model, window)) for s in symbols}
             # A finite part of z3's model need not be well-typed.
