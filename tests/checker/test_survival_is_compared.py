@@ -40,6 +40,11 @@ def unpaired(loaded):
         declared = type_of(claim.name, family.property_types)
         if not declared.promises or declared.why_uncompared:
             continue
+        if claim.is_milder_than_step:
+            # No step cuts only one of several corosync links.
+            assert claim.name == "survives-cut"
+            assert claim.scenario.subject.link_count > 1
+            continue
         fault = survival_of(claim, family.property_types).fault
         # Such a claim is vacuous or has a doubt, and `what-if` refuses its step.
         if fault.kind == "lose-site" and not layout.sites:
