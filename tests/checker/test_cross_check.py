@@ -210,6 +210,15 @@ def test_a_dropped_site_may_keep_quorum_without_the_role(tmp_path):
     assert "does not cover a dropped site that keeps quorum by itself" in result.reason
 
 
+@pytest.mark.usefixtures("without_fixes")
+def test_accepting_the_loss_of_quorum_proves_nothing_about_a_dropped_site(tmp_path):
+    names = ["can-run-after-cut(North - West)", "survives-cut(North - West)"]
+    acceptance = f'[[accept]]\nproperty = "{names[1]}"\nreason = "rare"'
+    (tmp_path / "c.toml").write_text(THREE_SITES + acceptance, "utf-8")
+    results = quorate.check(tmp_path / "c.toml", claims=names).results
+    assert [result.claim.name for result in results if result.is_undecided] == names[:1]
+
+
 PAIR = """
 totem {
     version: 2

@@ -179,7 +179,7 @@ class Windows(Family[Imported]):
         return further_takeovers(loaded, self.layout(loaded.config), kind)
 
     def left_out(self, config: Imported, claim: Claim) -> Iterable[str]:
-        return left_out(config.cluster, claim)
+        return left_out(config, claim)
 
     def why_timers_are_unknown(self, config: Imported) -> str | None:
         return next((row.reason for row in config.unmodelled if row.affects_membership), None)

@@ -152,8 +152,9 @@ def only_site(cluster: Cluster, requirements: Requirements) -> Sequence[Claim]:
     return [claim for claim in survivability(cluster, promised) if claim not in usual]
 
 
-def left_out(cluster: Cluster, claim: Claim) -> Iterator[str]:
+def left_out(config: Imported, claim: Claim) -> Iterator[str]:
     """Name what else the claim's role needs to be online. Other claims cover most of this."""
+    cluster = config.cluster
     for role in cluster.groups_named([claim.about]):
         if role.required_secondaries:
             yield "the synchronous secondaries that commits require"
@@ -173,7 +174,9 @@ def left_out(cluster: Cluster, claim: Claim) -> Iterator[str]:
             or cluster.keepers(role),
             "owners on which the role cannot start": len(cluster.runs_whole(role)) < len(owners),
             "a manual start": not role.auto_start,
-            "a dropped site that keeps quorum by itself": _drops_nodes_singly(claim),
+            # An acceptance would turn this omission into a proof that excepts its only fault.
+            "a dropped site that keeps quorum by itself": _drops_nodes_singly(claim)
+            and not config.acceptances,
         }
         yield from (need for need in applies if applies[need])
 
