@@ -55,13 +55,6 @@ def test_the_tables_have_exactly_the_ids_in_use():
     assert {id for _, table in tables() for id in table} == {*ids_below(SOURCE)}
 
 
-def test_the_notes_about_the_present_state_are_declared():
-    code = "".join(path.read_text(encoding="utf-8") for path in SOURCE.glob("families/**/*.py"))
-    declared = {id for _, table in tables() for id in table if table[id].is_present_state}
-    arguments = re.findall(r'NoteKind\.NOW,.*?\bid=("[^,)]*)', code, re.DOTALL)
-    assert declared == {*re.findall(r'"([\w-]+)"', " ".join(arguments))}
-
-
 def table_of(package):
     if package == "common":
         return COMMON_NOTES

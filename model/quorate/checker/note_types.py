@@ -110,20 +110,6 @@ class NoteType:
     meaning: str
     effect: NoEffect | InConfig | Conditional | Undecided
     remedy: str = ""
-    is_present_state: bool = False
-
-    @property
-    def reports_unread(self) -> bool:
-        """Whether a part of the files may matter, but was not understood."""
-        match self.effect:
-            case NoEffect() | Defect():
-                return False
-            case Undecided():
-                return not self.is_present_state
-            case InConfig(outcome):
-                return outcome == "unknown"
-            case Conditional():
-                return self.effect.is_about_unread
 
 
 @dataclass(frozen=True)

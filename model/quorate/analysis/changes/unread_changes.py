@@ -21,8 +21,8 @@ from quorate.analysis.discovery.influence import is_script
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
-from quorate.checker.note_types import COMMON_NOTES
-from quorate.checker.notes import Note
+from quorate.checker.note_types import COMMON_NOTES, Conditional, Defect, InConfig, NoteType, Undecided
+from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Mark
 from quorate.errors import Place
 from quorate.families.deployment.recognition import text_of
@@ -82,7 +82,19 @@ def _unread_notes(loaded: Loaded[Any]) -> list[Note]:
     # If lines are accepted one by one, then a change to any of them has a note of its own.
     lines = {line for entry in loaded.family.acceptances(loaded.config) for line in entry.lines}
     notes = (n for n in loaded.notes if not n.lines or {x.fingerprint for x in n.lines} - lines)
-    return [note for note in notes if note.id in types and types[note.id].reports_unread]
+    return [note for note in notes if note.id in types and _reports_unread(note, types[note.id])]
+
+
+def _reports_unread(note: Note, declared: NoteType) -> bool:
+    """Whether a part of the files may matter, but was not understood."""
+    match declared.effect:
+        case Defect():
+            return False
+        case Undecided():
+            return note.kind is not NoteKind.NOW
+        case InConfig("unknown") | Conditional(is_about_unread=True):
+            return True
+    return False
 
 
 def _blaming(doubt: Regression, files: Sequence[Path], new: Loaded[Any]) -> Regression:

@@ -151,19 +151,16 @@ NOTES = {
         "A status does not show that corosync runs, and that all its links and bonds are up.",
         Undecided(FAILOVER, "corosync and its network are repaired before the next fault"),
         _REPAIR,
-        is_present_state=True,
     ),
     "manager-not-ready": NoteType(
         "A status does not show that the cluster manager, its nodes and its services are healthy.",
         Undecided((*_RECOVERY, *RESETS), "the cluster is healthy before the next fault"),
         _REPAIR,
-        is_present_state=True,
     ),
     "fencing-not-ready": NoteType(
         "A status does not show that SBD, the watchdog or the fence devices work.",
         Undecided(("no-dual-activity*", *FAILOVER), "fencing is repaired before the next fault"),
         _REPAIR,
-        is_present_state=True,
     ),
     "watchdog-busy": NoteType(
         "A watchdog device is busy, and sbd before 1.5.2 does not say which process holds it.",
@@ -173,7 +170,6 @@ NOTES = {
         "A status does not show that the storage or its replication is healthy.",
         Undecided(_RECOVERY, "the storage is repaired before the next fault"),
         _REPAIR,
-        is_present_state=True,
     ),
     "ceph-housekeeping": NoteType(
         "Ceph reports only warnings about housekeeping, such as a recent crash or a late scrub.",
@@ -194,19 +190,16 @@ NOTES = {
         "The node was not quorate when the status was saved.",
         Undecided(FAILOVER, "the cluster regains quorum first"),
         "Restore quorum, and save the status again.",
-        is_present_state=True,
     ),
     "qdevice-silent": NoteType(
         "The QDevice was not voting for every node when the status was saved.",
         Undecided(FAILOVER, "the QDevice votes again before the next fault"),
         "Make sure that corosync-qdevice runs and reaches qnetd, and save the status again.",
-        is_present_state=True,
     ),
     "node-down": NoteType(
         "A node was not an active member when the status was saved.",
         Undecided(FAILOVER, "every node rejoins before the next fault"),
         "Bring the node back into the cluster, and save the status again.",
-        is_present_state=True,
     ),
     "status-differs": NoteType(
         "The votes or flags of the running cluster differ from corosync.conf.",

@@ -64,13 +64,11 @@ NOTES = {
         "The Kubernetes node of an etcd member is not ready.",
         Undecided(AVAILABILITY, "etcd runs on the nodes that are not ready"),
         "Repair the node, or add the output of `etcdctl endpoint health --cluster`.",
-        is_present_state=True,
     ),
     "node-not-ready": NoteType(
         "A Kubernetes node is not ready, but a health report covers its etcd member.",
         NoEffect("the health report says whether the member runs"),
         "Repair the node, and export the cluster again.",
-        is_present_state=True,
     ),
     "no-zone": NoteType(
         "A member has no zone label, so it may share a zone with any other member.",

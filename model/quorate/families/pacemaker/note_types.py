@@ -166,19 +166,16 @@ NOTES = {
         "fencing.",
         Undecided((*AVAILABILITY, *_RECOVERY), "the cluster is healthy before the next fault"),
         "Repair the cluster, and save the whole status again.",
-        is_present_state=True,
     ),
     "resource-not-running": NoteType(
         "The status does not show that an enabled resource is running or promoted.",
         Undecided(_RECOVERY, "the resource can start"),
         "Find out why the resource does not run, and save the status again.",
-        is_present_state=True,
     ),
     "fence-device-stopped": NoteType(
         "The status does not show that an enabled fence device is running.",
         Undecided((*_RECOVERY, "survives-partition"), "the fence device works"),
         "Find out why the device does not start, and save the status again.",
-        is_present_state=True,
     ),
     "node-in-standby": NoteType(
         "A node is in standby or maintenance mode, so it takes over no resources.",
@@ -257,7 +254,6 @@ NOTES = {
         "The status shows a promotion score for the primary, but for no standby.",
         Undecided(_RECOVERY, "a standby gets a promotion score when the primary fails"),
         "Repair the replication, and export the cluster again.",
-        is_present_state=True,
     ),
     "negative-promotion-score": NoteType(
         "An instance has a negative promotion score and cannot be promoted.",

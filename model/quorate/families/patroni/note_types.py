@@ -20,7 +20,6 @@ NOTES = {
         "A replica is not streaming, or the cluster has no running leader.",
         Undecided(AVAILABILITY, "all members recover"),
         "Repair the members that the note names, and export the cluster again.",
-        is_present_state=True,
     ),
     "pending-change": NoteType(
         "`patronictl list` shows a pending restart or a scheduled switchover.",

@@ -40,7 +40,6 @@ NOTES = {
         "The saved status does not show an HA manager and a working agent on every node.",
         Undecided(_RECOVERY, "the HA services run on every node"),
         "Check pve-ha-lrm and pve-ha-crm on that node, and save the status again.",
-        is_present_state=True,
     ),
     "default-timeouts": NoteType(
         "The input has no corosync.conf, so `token` and `consensus` are assumed.",
@@ -102,7 +101,6 @@ NOTES = {
         "A guest is checked with its pending changes, because a recovery applies them.",
         InConfig("fail", _RECOVERY),
         "Apply or revert the pending changes.",
-        is_present_state=True,
     ),
     "local-file": NoteType(
         "A guest needs an ISO image or snippet that the other nodes are assumed to lack.",
@@ -137,7 +135,6 @@ NOTES = {
         "A node is in maintenance mode, so it takes over no guests.",
         InConfig("fail", _RECOVERY),
         "Run `ha-manager crm-command node-maintenance disable NODE` when the work is done.",
-        is_present_state=True,
     ),
     "replication-disabled": NoteType(
         "A replication job is disabled, so its replica is not counted.",

@@ -405,37 +405,31 @@ NOTES = {
         "A node was down, paused or otherwise not up when the cluster was exported.",
         Undecided(_UPTIME, "all nodes are brought back up"),
         "Start or resume the node, and export the cluster again.",
-        is_present_state=True,
     ),
     "witness-offline": NoteType(
         "The witness was not online when the cluster was exported.",
         Undecided(_UPTIME, "the witness is brought back online"),
         "Bring the witness online, and export the cluster again.",
-        is_present_state=True,
     ),
     "current-votes": NoteType(
         "The current votes differ from the votes of the healthy cluster.",
         Undecided(_UPTIME, "dynamic quorum has restored the usual votes"),
         "Export the cluster again once all nodes and the witness are up.",
-        is_present_state=True,
     ),
     "quorum-forced": NoteType(
         "The cluster was running with forced quorum when it was exported.",
         Undecided(EVERY_PROPERTY, "the cluster returns from forced to normal quorum"),
         "Let the other nodes rejoin, and export the cluster again.",
-        is_present_state=True,
     ),
     "not-online": NoteType(
         "Roles or resources had been taken offline when the cluster was exported.",
         Conditional(_FAILOVER, "the offline resources are brought online"),
         "Bring the resources online, and export the cluster again.",
-        is_present_state=True,
     ),
     "resource-not-ready": NoteType(
         "Roles or resources had failed, or were in a transition, when the cluster was exported.",
         Undecided(_FAILOVER, "the resources are repaired and brought online"),
         "Bring the resources online, and export the cluster again.",
-        is_present_state=True,
     ),
     "unhealthy": NoteType(
         "A network, disk, pool, volume or replica was not healthy when the cluster was exported.",
@@ -443,13 +437,11 @@ NOTES = {
             (*_UPTIME, "data-in-reach*", "no-lost-write*"), "every component is healthy again"
         ),
         "Repair the component, and export the cluster again.",
-        is_present_state=True,
     ),
     "replica-not-ready": NoteType(
         "A replica with automatic failover was not synchronized when the cluster was exported.",
         Undecided(_FAILOVER, "every replica with automatic failover has caught up"),
         "Export the cluster again once the replica is synchronized.",
-        is_present_state=True,
     ),
     "replica-behind": NoteType(
         "A synchronous replica with manual failover was not synchronized when the cluster was "
@@ -458,19 +450,16 @@ NOTES = {
             ("can-commit-*", "can-recover-by-hand"), "every synchronous replica has caught up"
         ),
         "Export the cluster again once the replica is synchronized.",
-        is_present_state=True,
     ),
     "running-together": NoteType(
         "Roles with anti-affinity shared a node when the cluster was exported.",
         Undecided(_APART, "the roles that now share a node are moved apart"),
         "Move the role with `Move-ClusterGroup`, and export the cluster again.",
-        is_present_state=True,
     ),
     "misplaced-role": NoteType(
         "A role was on a node that is not one of its possible owners.",
         Undecided(_PLACEMENT, "the role is first moved to a possible owner"),
         "Move the role with `Move-ClusterGroup`, and export the cluster again.",
-        is_present_state=True,
     ),
     "different-moments": NoteType(
         "Two listings disagree about the state of the same object.",
