@@ -21,7 +21,14 @@ from quorate.analysis.discovery.influence import is_script
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
-from quorate.checker.note_types import COMMON_NOTES, Conditional, Defect, InConfig, NoteType, Undecided
+from quorate.checker.note_types import (
+    COMMON_NOTES,
+    Conditional,
+    Defect,
+    InConfig,
+    NoteType,
+    Undecided,
+)
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Mark
 from quorate.errors import Place

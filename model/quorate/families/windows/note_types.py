@@ -746,8 +746,8 @@ NOTES = {
         "Start the endpoint, or correct the URL.",
     ),
     "replica-not-joined": NoteType(
-        "The scripts set up some replicas, but omit another's `JOIN` or endpoint.",
-        Undecided(_FAILOVER, "each replica has joined its group, and has a started endpoint"),
+        "The scripts set up a replica, but omit its `JOIN`, its endpoint or a `SET HADR`.",
+        Undecided(_FAILOVER, "each replica is connected, and its databases have joined the group"),
         "Add the missing statement, after a `:Connect` to that replica.",
     ),
     "copy-cut-off": NoteType(

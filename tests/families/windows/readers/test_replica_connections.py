@@ -57,6 +57,14 @@ def on(server, action="JOIN"):
     return f":Connect {server}\n{ALTER} {action};\nGO\n"
 
 
+def restored(server, recovery="NORECOVERY", database="Orders"):
+    return f":Connect {server}\nRESTORE DATABASE {database} FROM DISK = 'a' WITH {recovery}\nGO\n"
+
+
+def database_join(server):
+    return f":Connect {server}\nALTER DATABASE [orders] SET HADR AVAILABILITY GROUP = [Shop]\nGO\n"
+
+
 def with_option(text, option, server="SQL2"):
     return re.sub(f"(//{server}[^,]*,)", rf"\1 {option},", text)
 
@@ -97,6 +105,17 @@ FIXABLE = {
     "copied URL": (JOINED.replace("//SQL2", "//SQL1"), "replica-cut-off", 4),
     "short copied URL": (JOINED.replace("//SQL2.example.com", "//sql1"), "replica-cut-off", 4),
     "other port": (FIRST + endpoint("SQL2", port=5023) + JOINED, "replica-cut-off", 10),
+    "restored only": (JOINED + restored("SQL2"), "replica-not-joined", 10),
+    "two restored": (
+        JOINED + restored("SQL2") + restored("SQL2", database="Stock"),
+        "replica-not-joined",
+        10,
+    ),
+    "database joined elsewhere": (
+        script(TRIO) + on("SQL2") + on("SQL3") + database_join("SQL3"),
+        "replica-not-joined",
+        14,
+    ),
     "no grant": (SEEDED, "no-seeding-grant", 4),
     "misplaced grant": (SEEDED + on("SQL1", "GRANT CREATE ANY DATABASE"), "no-seeding-grant", 4),
     "no database failover": (JOINED.replace("= ON", "= OFF"), "no-database-failover", 2),
@@ -123,6 +142,11 @@ def test_a_mistake_is_found_at_its_line_and_its_fix_removes_it(text, note_id, li
         ({"group.sql": FIRST + endpoint("SQL2", "") + WIZARD_START + JOINED}, True),
         ({"endpoints.sql": FIRST + SECOND, "group.sql": script(), "a.sql": on("SQL2")}, True),
         ({"group.sql": script()}, False),
+        ({"group.sql": script() + restored("SQL2")}, False),
+        ({"group.sql": restored("SQL2") + JOINED + database_join("SQL2")}, False),
+        ({"group.sql": JOINED + restored("SQL2"), "a.sql": database_join("SQL2")}, False),
+        ({"group.sql": restored("SQL1", "RECOVERY") + JOINED + database_join("SQL2")}, False),
+        ({"group.sql": JOINED + restored("SQL2", "RECOVERY", "Tools")}, False),
         ({"group.sql": FIRST + script()}, False),
         ({"group.sql": script(), "join.sql": f"{ALTER} JOIN"}, False),
         ({"group.sql": SEEDED + on("SQL2", "GRANT CREATE ANY DATABASE")}, False),
@@ -151,6 +175,14 @@ def test_a_sound_script_has_a_condition_only_for_what_it_omits(files, is_complet
         ({"group.sql": FIRST + SECOND.replace("ALL", PLAIN) + JOINED}, "replica-not-joined"),
         ({"group.sql": script().replace("//SQL2", "//shop") + ONE_ADDRESS}, "replica-cut-off"),
         ({"group.sql": script() + ONE_ADDRESS, "build.ps1": SAME_ADDRESS}, "group-not-read"),
+        (
+            {"group.sql": JOINED + restored("SQL2", "RECOVERY") + database_join("SQL2")},
+            "replica-not-joined",
+        ),
+        (
+            {"group.sql": JOINED, "a.sql": f"{SECOND}ALTER DATABASE a SET HADR OFF"},
+            "group-not-read",
+        ),
         ({"rows.csv": query(endpoint_url="TCP://SQL1:5022")}, "replica-cut-off"),
         ({"rows.csv": query(db_failover=0)}, "no-database-failover"),
         ({"rows.csv": query(db_failover="False"), "group.sql": JOINED}, "no-database-failover"),
@@ -171,6 +203,12 @@ def test_a_healthy_query_does_not_excuse_a_later_fix():
     files = {"group.sql": SECOND + JOINED, "rows.csv": query(connected_state_desc="CONNECTED")}
     files["fix.sql"] = ":Connect SQL2\nALTER ENDPOINT Hadr_endpoint STATE = STOPPED"
     assert [note.id for note in findings(files)] == ["replica-cut-off"]
+
+
+def test_only_a_synchronized_replica_has_joined_its_databases():
+    files = {"group.sql": JOINED + restored("SQL2")}
+    assert findings(files | {"rows.csv": query(connected_state_desc="CONNECTED")})
+    assert not findings(files | {"rows.csv": query(synchronization_state_desc="SYNCHRONIZED")})
 
 
 def test_a_query_shows_that_the_script_was_completed_by_hand():

@@ -132,5 +132,9 @@ def address_statement(group: str, listener: str, subnet: IPv4Network) -> str:
 
 
 def alter_statement(group: str, action: str) -> str:
-    name = "<group name>" if group == UNNAMED_GROUP else group.replace("]", "]]")
-    return f"ALTER AVAILABILITY GROUP [{name}] {action};"
+    name = "<group name>" if group == UNNAMED_GROUP else group
+    return f"ALTER AVAILABILITY GROUP {bracketed(name)} {action};"
+
+
+def bracketed(name: str) -> str:
+    return f"[{name.replace(']', ']]')}]"

@@ -2,5 +2,5 @@
 
 `script` and `query` each produce `definitions`. `roles` adds those to the cluster that an export or
 a build script describes, and `alone` judges them without one. `connections` checks that
-the replicas reach each other through their `endpoints`.
+what the scripts set up on the `servers` lets each replica receive the data.
 """

@@ -1,27 +1,29 @@
 """Finds the replicas that the files leave without the primary's data (wsfc.md 9.6)."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
 
 from quorate.checker.notes import Note, NoteKind, Sql
 from quorate.errors import Place
-from quorate.families.windows.config.replicas import alter_statement, replica_statement
+from quorate.families.windows.config.replicas import alter_statement, bracketed, replica_statement
 from quorate.families.windows.readers.exports.health import OF_REPLICAS, unhealthy_property
 from quorate.families.windows.readers.exports.records import Record
 from quorate.families.windows.readers.exports.replicas import ExportedReplica
-from quorate.families.windows.readers.remarks import quoted
+from quorate.families.windows.readers.remarks import first_few, quoted
 from quorate.families.windows.readers.sql_server.definitions import (
     SEEDING,
     URL,
     Definition,
     computer_of,
 )
-from quorate.families.windows.readers.sql_server.endpoints import Endpoint
+from quorate.families.windows.readers.sql_server.servers import Endpoint, Servers
 from quorate.text import enumerated, written
 
-_SYNCHRONIZATION = ("synchronization_state_desc", "synchronization_health_desc")
+_SYNCHRONIZED = ("synchronization_state_desc", "synchronization_health_desc")
+_CONNECTED = ("connected_state_desc", *_SYNCHRONIZED)
 
 
 class _Flaw(NamedTuple):
@@ -30,122 +32,144 @@ class _Flaw(NamedTuple):
     place: Place
     why: str
     sql: Sql = ()
-    is_certain: bool = True
+    is_certain: bool = False
 
 
+@dataclass(frozen=True)
 class Connections:
-    """The checks of one group, whose role is `role` and whose primary is `primary`."""
-
-    def __init__(
-        self, group: Definition, endpoints: Sequence[Endpoint], role: str, primary: ExportedReplica
-    ) -> None:
-        self._group, self._endpoints, self._role, self._primary = group, endpoints, role, primary
+    group: Definition
+    servers: Servers
+    role: str
+    primary: ExportedReplica
 
     def notes(self) -> Iterator[Note]:
-        connected = self._shown_healthy("connected_state_desc", *_SYNCHRONIZATION)
-        doubted = [r for key, r in self._group.modes.items() if key not in connected]
-        for replica in self._group.modes.values() if len(self._group.replicas) > 1 else ():
-            flaws = self._flaws(replica)
-            if replica not in doubted:  # The query is newer than all scripts except the fixes.
-                flaws = (flaw for flaw in flaws if flaw.place.source in self._group.fixes)
-            if flaw := next(flaws, None):
-                yield self._note_of(flaw, replica)
-        if self._group.is_script:
-            yield from self._silences(doubted)
+        for replica in self.group.modes.values() if len(self.group.replicas) > 1 else ():
+            flaws = [
+                *self._unless_shown(_CONNECTED, replica, self._connection_flaws(replica)),
+                *self._unless_shown(_SYNCHRONIZED, replica, self._database_flaws(replica)),
+            ]
+            if flaws:
+                yield self._note_of(flaws[0], replica)
+        if self.group.is_script:
+            yield from self._omissions()
             yield from self._missing_grants()
 
-    def _shown_healthy(self, *columns: str) -> set[str]:
+    def _shown(self, columns: Iterable[str]) -> set[str]:
         """The replicas that a query shows to work. The primary's own row is always healthy."""
         secondaries = {
             key
-            for key, row in self._group.replicas.items()
-            if key != self._primary.key
+            for key, row in self.group.replicas.items()
+            if key != self.primary.key
             and row.uncut(*columns)
             and not unhealthy_property(row, OF_REPLICAS)
         }
-        return secondaries and {self._primary.key, *secondaries}
+        return secondaries and {self.primary.key, *secondaries}
+
+    def _unless_shown(
+        self, columns: Iterable[str], replica: ExportedReplica, flaws: Iterable[_Flaw]
+    ) -> Iterator[_Flaw]:
+        """A query is newer than all scripts except the fixes."""
+        works = replica.key in self._shown(columns)
+        return (flaw for flaw in flaws if not works or flaw.place.source in self.group.fixes)
 
     def _note_of(self, flaw: _Flaw, replica: ExportedReplica) -> Note:
         text = (
             f"{quoted(replica.server)} {'cannot' if flaw.is_certain else 'may not'} exchange data "
-            f"with the other replicas of {quoted(self._role)}, because {flaw.why}"
+            f"with the other replicas of {quoted(self.role)}, because {flaw.why}"
         )
-        note = partial(Note, NoteKind.WARNING, flaw.place, text, about=(self._role,), sql=flaw.sql)
-        if not replica.is_synchronous and replica.key != self._primary.key:
+        note = partial(Note, NoteKind.WARNING, flaw.place, text, about=(self.role,), sql=flaw.sql)
+        if not replica.is_synchronous and replica.key != self.primary.key:
             return note(id="copy-cut-off")
         return note(id="replica-cut-off") if flaw.is_certain else note(id="replica-not-joined")
 
-    def _endpoints_of(self, replica: ExportedReplica) -> list[Endpoint]:
-        return [e for e in self._endpoints if self._group.may_be_on(e.server, replica.key)]
-
-    def _flaws(self, replica: ExportedReplica) -> Iterator[_Flaw]:
-        group, endpoints = self._group, self._endpoints_of(replica)
+    def _connection_flaws(self, replica: ExportedReplica) -> Iterator[_Flaw]:
+        group, every_endpoint = self.group, self.servers.endpoints
+        endpoints = [e for e in every_endpoint if group.may_be_on(e.server, replica.key)]
         for endpoint in endpoints:
             # Without a :Connect, the endpoint is blamed once, on the primary.
-            is_own = group.replicas_at(endpoint.server) or replica.key == self._primary.key
-            is_plain = endpoint.encryption == "DISABLED"
-            if is_own and endpoint.state == "DROPPED":
-                yield _Flaw(endpoint.place, "this endpoint is dropped; create it again")
-            elif is_own and endpoint.role == "WITNESS":
-                yield _Flaw(endpoint.place, "this endpoint is only a witness; give it ROLE = ALL")
-            elif is_own and is_plain and "REQUIRED" in (e.encryption for e in self._endpoints):
-                why = "another endpoint requires the encryption that this one disables; enable it"
-                yield _Flaw(endpoint.place, why, is_certain=False)
-            elif is_own and endpoint.state in {"STOPPED", "DISABLED"}:
-                start = f"ALTER ENDPOINT [{endpoint.name.replace(']', ']]')}] STATE = STARTED;"
-                why = "this endpoint is not started; start it"
-                yield _Flaw(endpoint.place, why, ((endpoint.server, start),))
+            if group.replicas_at(endpoint.server) or replica.key == self.primary.key:
+                yield from self._endpoint_flaws(endpoint)
         yield from self._url_flaws(replica, endpoints)
-        joins = [p for server, p in group.joins.items() if group.may_be_on(server, replica.key)]
+        joins = group.joins_of(replica.key)
         if group.joins and not joins and replica.key != group.creator:
             why = "the scripts have a JOIN, but none for this replica; join it"
             join = (replica.server, alter_statement(group.name, "JOIN"))
-            yield _Flaw(replica.record.place(), why, (join,), is_certain=False)
-        sources = {endpoint.place.source for endpoint in self._endpoints}
+            yield _Flaw(replica.record.place(), why, (join,))
+        sources = {endpoint.place.source for endpoint in every_endpoint}
         if not endpoints and any(join.source in sources for join in joins):
             why = "its script sets up an endpoint only on other servers; create one on it too"
-            yield _Flaw(joins[0], why, is_certain=False)
+            yield _Flaw(joins[0], why)
 
-    def _url_flaws(self, replica: ExportedReplica, own: Sequence[Endpoint]) -> Iterator[_Flaw]:
+    def _endpoint_flaws(self, endpoint: Endpoint) -> Iterator[_Flaw]:
+        state, place = endpoint.options.get("STATE"), endpoint.place
+        encryptions = {e.options.get("ENCRYPTION", "REQUIRED") for e in self.servers.endpoints}
+        if state == "DROPPED" or endpoint.options.get("ROLE") == "WITNESS":
+            why = "this endpoint is dropped or is only a witness; create one with ROLE = ALL"
+            yield _Flaw(place, why, is_certain=True)
+        elif state in {"STOPPED", "DISABLED"}:
+            start = (endpoint.server, f"ALTER ENDPOINT {bracketed(endpoint.name)} STATE = STARTED;")
+            yield _Flaw(place, "this endpoint is not started; start it", (start,), is_certain=True)
+        elif endpoint.options.get("ENCRYPTION") == "DISABLED" and "REQUIRED" in encryptions:
+            yield _Flaw(place, "this endpoint disables encryption that another requires; enable it")
+
+    def _url_flaws(self, replica: ExportedReplica, own: Iterable[Endpoint]) -> Iterator[_Flaw]:
         """A URL may have an address or an alias, so only another replica's name is wrong."""
-        url, computer = _url(replica.record), computer_of(replica.key)
+        group, url = self.group, _url(replica.record)
         host, _, port = url.rpartition(":")
-        others = [row for key, row in self._group.replicas.items() if key != replica.key]
-        is_shared = bool(port) and url in map(_url, others)
-        names = map(computer_of, (*self._group.replicas, *self._group.listeners))
-        is_foreign = is_shared or computer_of(host) in names
-        ports = [e.port for e in own if e.port.isdecimal() and self._group.replicas_at(e.server)]
-        if is_foreign and computer_of(host) != computer:
+        is_shared = bool(port) and [*map(_url, group.replicas.values())].count(url) > 1
+        is_known = computer_of(host) in map(computer_of, (*group.replicas, *group.listeners))
+        given = (e.options.get("LISTENER_PORT", "") for e in own if group.replicas_at(e.server))
+        ports = [*filter(str.isdecimal, given)] or [port]
+        if (is_shared or is_known) and computer_of(host) != computer_of(replica.key):
             why = "its ENDPOINT_URL leads to another replica"
             domain = re.search(r"(?:\.[\w-]+)*\.[a-z]+$", host)
             host = computer_of(replica.server) + (domain[0] if domain else "")
-        elif port and ports and port not in ports:
+        elif port and port not in ports:
             why = f"its ENDPOINT_URL has the port {port}, but its endpoint listens on {ports[-1]}"
         else:
             return
-        option = f"ENDPOINT_URL = N'TCP://{host}:{ports[-1] if ports else port}'"
-        fix = (self._primary.server, replica_statement(self._group.name, replica.server, option))
-        yield _Flaw(replica.record.place(URL), f"{why}; correct the URL", (fix,))
+        option = f"ENDPOINT_URL = N'TCP://{host}:{ports[-1]}'"
+        fix = (self.primary.server, replica_statement(group.name, replica.server, option))
+        yield _Flaw(replica.record.place(URL), f"{why}; correct the URL", (fix,), is_certain=True)
 
-    def _silences(self, doubted: Sequence[ExportedReplica]) -> Iterator[Note]:
+    def _database_flaws(self, replica: ExportedReplica) -> Iterator[_Flaw]:
+        """Unless it is seeded automatically, each database joins the group on each secondary."""
+        group, copies = self.group, self.servers.databases.values()
+        if replica.key == group.creator or not group.joins_of(replica.key):
+            return
+        own = [copy for copy in copies if group.may_be_on(copy.server, replica.key)]
+        for copy in (copy for copy in own if copy.group and copy.is_recovered):
+            yield _Flaw(copy.place, "a recovered database cannot join; restore it WITH NORECOVERY")
+        expected = [copy for copy in own if not copy.is_recovered]
+        if replica.record.values.get(SEEDING) != "AUTOMATIC":
+            expected += (copy for copy in copies if copy.group == group.name.casefold())
+        joined = {copy.name.casefold() for copy in own if copy.group}
+        if missing := [copy for copy in expected if copy.name.casefold() not in joined]:
+            names = [*dict.fromkeys(copy.name for copy in missing)]
+            join = f"SET HADR AVAILABILITY GROUP = {bracketed(group.name)};"
+            sql = tuple((replica.server, f"ALTER DATABASE {bracketed(n)} {join}") for n in names)
+            why = f"no script joins its copy of {first_few(names)} to the group; add SET HADR"
+            yield _Flaw(missing[0].place, why, sql)
+
+    def _omissions(self) -> Iterator[Note]:
         """A script may leave the secondaries' side to an operator or to another tool."""
-        group, facts = self._group, []
-        if any(r.key in group.unjoined and r.key != group.creator for r in doubted):
+        group, facts = self.group, []
+        doubted = group.replicas.keys() - self._shown(_CONNECTED)
+        if doubted.intersection(group.unjoined) - {group.creator}:
             facts.append("has joined the group")
-        started = (endpoint for endpoint in self._endpoints if endpoint.state == "STARTED")
-        reachable = {key for endpoint in started for key in group.replicas_at(endpoint.server)}
-        if any(replica.key not in reachable for replica in doubted):
+        started = (e for e in self.servers.endpoints if e.options.get("STATE") == "STARTED")
+        if doubted.difference(*(group.replicas_at(endpoint.server) for endpoint in started)):
             facts.append("has a started endpoint")
         if facts:
-            fact = f"each replica of {written(self._role)} {enumerated(facts)}"
-            text, about = f"the scripts do not show that {fact}", (self._role,)
+            fact = f"each replica of {written(self.role)} {enumerated(facts)}"
+            text, about = f"the scripts do not show that {fact}", (self.role,)
             yield Note(
                 NoteKind.ASSUMED, group.place, text, id="replica-setup", about=about, condition=fact
             )
 
     def _missing_grants(self) -> Iterator[Note]:
-        group = self._group
-        seeded = {group.creator, *self._shown_healthy(*_SYNCHRONIZATION)}
+        group, about = self.group, (self.role,)
+        seeded = {group.creator, *self._shown(_SYNCHRONIZED)}
         lacking = [
             replica
             for key, replica in group.modes.items()
@@ -155,16 +179,13 @@ class Connections:
         ]
         if lacking:
             text = (
-                f"{quoted(self._role)} cannot seed its databases on "
-                f"{enumerated([quoted(replica.server) for replica in lacking])} automatically, "
-                "because no script grants it CREATE ANY DATABASE there; grant that, or restore the "
-                "databases by hand"
+                f"{quoted(self.role)} cannot seed its databases on "
+                f"{first_few([replica.server for replica in lacking])} automatically, because no "
+                "script grants it CREATE ANY DATABASE there; grant that, or restore them by hand"
             )
             grant = alter_statement(group.name, "GRANT CREATE ANY DATABASE")
             place, sql = lacking[0].record.place(SEEDING), tuple((r.server, grant) for r in lacking)
-            yield Note(
-                NoteKind.WARNING, place, text, id="no-seeding-grant", about=(self._role,), sql=sql
-            )
+            yield Note(NoteKind.WARNING, place, text, id="no-seeding-grant", about=about, sql=sql)
 
 
 def _url(replica: Record) -> str:

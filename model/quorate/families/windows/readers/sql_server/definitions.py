@@ -11,7 +11,7 @@ from quorate.families.windows.readers.exports.records import Record
 from quorate.families.windows.readers.exports.replicas import SESSION, SWITCHES, ExportedReplica
 from quorate.families.windows.readers.group_keys import MOST_REPLICAS, REQUIRED_SECONDARIES
 from quorate.families.windows.readers.remarks import quoted
-from quorate.families.windows.readers.sql_server.endpoints import Endpoint
+from quorate.families.windows.readers.sql_server.servers import Servers
 
 SERVER = re.compile(r"\w[\w.-]{0,127}(?:\\[\w$#-]{1,16})?")
 URL, SEEDING = canonical("endpoint_url"), canonical("seeding_mode_desc")
@@ -79,6 +79,9 @@ class Definition:
         is_unnamed = _UNNAMED_SERVER.fullmatch(_address(server))
         return bool(is_unnamed) or replica in self.replicas_at(server)
 
+    def joins_of(self, replica: str) -> list[Place]:
+        return [place for server, place in self.joins.items() if self.may_be_on(server, replica)]
+
     @property
     def unjoined(self) -> list[str]:
         joined = {name for server in self.joins for name in self.replicas_at(server)}
@@ -91,7 +94,7 @@ class Definition:
 
     @property
     def is_basic(self) -> bool:
-        return any(self.options.get("basic_features", ())[:1])
+        return "basic_features" in self.options and self.options["basic_features"][0] == 1
 
     @property
     def modes(self) -> dict[str, ExportedReplica]:
@@ -110,7 +113,7 @@ class Definitions:
 
     groups: dict[str, Definition] = field(default_factory=dict)
     notes: dict[str, Note] = field(default_factory=dict)
-    endpoints: list[Endpoint] = field(default_factory=list)
+    servers: Servers = field(default_factory=Servers)
 
     def __bool__(self) -> bool:
         return bool(self.groups or self.notes)

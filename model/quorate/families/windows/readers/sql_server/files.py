@@ -24,7 +24,7 @@ from quorate.families.windows.readers.folder import EXPORT_SUFFIXES, is_backup
 from quorate.families.windows.readers.imported import Imported
 from quorate.families.windows.readers.sql_server.query import query_rows
 from quorate.families.windows.readers.sql_server.roles import lists_replicas
-from quorate.families.windows.readers.sql_server.script import is_endpoint_script, is_group_script
+from quorate.families.windows.readers.sql_server.script import is_server_script, is_group_script
 from quorate.families.windows.readers.supplement import Supplement
 from quorate.families.windows.readers.unmodelled import NO_CLUSTER
 from quorate.text import written
@@ -42,12 +42,12 @@ def is_about_groups(source: str, text: str) -> bool:
 
 
 def group_files(paths: Iterable[Path]) -> list[Path]:
-    """The files about groups, and if there are any, the scripts that have only endpoints."""
+    """The files about groups, and if there are any, the scripts that only set up servers."""
     candidates = (p for p in paths if p.suffix.lower() in {".sql", ".rpt", *EXPORT_SUFFIXES})
     files = [path for path in sorted(candidates) if os.path.isfile(path) and not is_backup(path)]
     of_groups = [path for path in files if is_about_groups(shown(path), _head(path))]
     others = (path for path in files if path not in of_groups and path.suffix.lower() == ".sql")
-    return of_groups and [*of_groups, *(p for p in others if is_endpoint_script(p.name, _head(p)))]
+    return of_groups and [*of_groups, *(p for p in others if is_server_script(p.name, _head(p)))]
 
 
 def unused_files(

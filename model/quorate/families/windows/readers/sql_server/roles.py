@@ -204,8 +204,7 @@ class _Role:
             draft.places[path] = replica.record.place()
             draft.places[*path, "commit"] = replica.record.place(COMMIT)
             draft.places[*path, "failover"] = replica.record.place(FAILOVER)
-        self._write_options(row)
-        self._note_connections(hosts[primary], row)
+        self._write_options(hosts[primary], row)
         if any(node.name == primary for node in self._export.nodes):
             blamed = next((r for r in ordered.values() if not r.is_automatic), hosts[primary])
             note_failover(ordered, primary, row, blamed.record.place(FAILOVER))
@@ -224,21 +223,18 @@ class _Role:
         """Add what an export with the same modes does not show."""
         primary = row.values["replicas"][0]["host"]
         write_session_timeouts(hosts, row)
-        self._write_options(row)
-        self._note_connections(hosts[primary], row)
+        self._write_options(hosts[primary], row)
         if hosts[primary].is_automatic and sum(r.is_automatic for r in hosts.values()) > 1:
             note_failover(hosts, primary, row, self._group.place)
 
-    def _write_options(self, row: DraftRow) -> None:
+    def _write_options(self, primary: ExportedReplica, row: DraftRow) -> None:
         for option, (value, place) in self._group.options.items():
             key = SWITCHES.get(option, option)
             if key not in row.values:
                 row.values[key] = bool(value) if option in SWITCHES else value
                 self._draft.places[*row.path, key] = place
-
-    def _note_connections(self, primary: ExportedReplica, row: DraftRow) -> None:
-        endpoints, role = self._definitions.endpoints, row.values["name"]
-        self._draft.notes += Connections(self._group, endpoints, role, primary).notes()
+        servers, role = self._definitions.servers, row.values["name"]
+        self._draft.notes += Connections(self._group, servers, role, primary).notes()
 
     def _reconcile_owners(self, row: DraftRow) -> None:
         """SQL Server makes the automatic failover set the owners of its resource (rule L2)."""

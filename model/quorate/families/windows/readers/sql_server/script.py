@@ -33,11 +33,7 @@ from quorate.families.windows.readers.sql_server.definitions import (
     Definitions,
     Listener,
 )
-from quorate.families.windows.readers.sql_server.endpoints import apply_to_endpoints
-from quorate.families.windows.readers.sql_server.syntax import (
-    Statement,
-    statements_in,
-)
+from quorate.families.windows.readers.sql_server.syntax import Statement, statements_in
 from quorate.families.windows.readers.sql_server.tokens import (
     USE_QUERY,
     Tokens,
@@ -59,6 +55,7 @@ _MODES = {
     "SEEDING_MODE": (SEEDING, {"AUTOMATIC", "MANUAL"}),
 }
 _STATEMENT = r"(?:create|alter|drop)\s++availability\s++group\b"
+_OF_SERVER = re.compile(r"(?i)\b(?:(?:create|alter|drop)\s++endpoint|set\s++hadr)\b")
 _POWERSHELL = rf"{CLUSTER_WORDS}|\w-Cluster"
 
 
@@ -67,15 +64,15 @@ def is_group_script(source: str, text: str) -> bool:
     suffix = PurePath(source).suffix.lower()
     if suffix == ".sql":
         return bool(re.search(_STATEMENT, text, re.IGNORECASE)) and any(
-            not statement.is_about_endpoint for statement in statements_in(text)
+            not statement.is_about_server for statement in statements_in(text)
         )
     is_plain = suffix in {"", ".txt"} and not re.search(_POWERSHELL, text)
     return is_plain and bool(re.search(r"(?im)^[ \t]*+create\s++availability\s++group\b", text))
 
 
-def is_endpoint_script(source: str, text: str) -> bool:
-    is_sql = PurePath(source).suffix.lower() == ".sql"
-    return is_sql and bool(re.search(r"(?i)\b(?:create|alter|drop)\s++endpoint\b", text))
+def is_server_script(source: str, text: str) -> bool:
+    """Whether a text is T-SQL that sets up endpoints, or joins databases to a group."""
+    return PurePath(source).suffix.lower() == ".sql" and bool(_OF_SERVER.search(text))
 
 
 def is_fix(source: str, text: str) -> bool:
@@ -87,18 +84,15 @@ def is_fix(source: str, text: str) -> bool:
 def read_scripts(
     files: Sequence[tuple[str, str]], definitions: Definitions, *, are_fixes: bool = False
 ) -> None:
-    """Add the groups and the endpoints of these scripts, each given by its path and its text."""
-    of_groups, of_endpoints = dict[str, list[Statement]](), dict[str, list[Statement]]()
+    """Add what these scripts set up, each given by its path and its text."""
+    of_groups, of_servers = dict[str, list[Statement]](), dict[str, list[Statement]]()
     for source, text in files:
-        is_about_groups = is_group_script(source, text)
         for statement in _limited(statements_in(text), source):
-            if statement.is_about_endpoint:
-                of_endpoints.setdefault(source, []).append(statement)
-            elif is_about_groups:
-                of_groups.setdefault(source, []).append(statement)
-    for source in _in_order(of_endpoints)[0]:
-        for statement in of_endpoints[source]:
-            apply_to_endpoints(statement, source, definitions.endpoints)
+            by_source = of_servers if statement.is_about_server else of_groups
+            by_source.setdefault(source, []).append(statement)
+    for source in _in_order(of_servers)[0]:
+        for statement in of_servers[source]:
+            definitions.servers.apply(statement, source)
     sources, are_numbered = _in_order(of_groups)
     for source in sources:
         for statement in of_groups[source]:
@@ -183,12 +177,8 @@ class _Application:
             if tokens.starts_with("JOIN"):
                 self._alter(name)
         elif tokens.take("JOIN"):
-            if (
-                not statement.doubt
-                and group.primaries
-                and self._connected(group) == group.primaries
-            ):
-                raise refused(statement.line, "JOIN runs on a secondary, but this is the primary")
+            if not statement.doubt:
+                self._require_secondary(group, "JOIN")
             group.joins[statement.server] = self._place(tokens)
             if not (group.primaries or group.unjoined[1:]):
                 group.primaries = group.unjoined
@@ -204,6 +194,11 @@ class _Application:
         for replica in self._connected(group):
             if replica not in (group.primaries or group.unjoined):
                 group.on_secondaries.append((replica, Place(self._source, self._statement.line)))
+
+    def _require_secondary(self, group: Definition, action: str) -> None:
+        if group.primaries and self._connected(group) == group.primaries:
+            why = f"{action} runs on a secondary, but this is the primary"
+            raise refused(self._statement.line, why)
 
     def _unclear(self, why: str) -> UnclearError:
         return UnclearError(why, self._statement.line)
@@ -300,9 +295,8 @@ class _Application:
         return options
 
     def _fail_over(self, group: Definition) -> None:
+        self._require_secondary(group, "FAILOVER")
         target, line = self._connected(group), self._statement.line
-        if target and target == group.primaries:
-            raise refused(line, "FAILOVER runs on a secondary, but this is the primary")
         synchronous = {key for key, replica in group.modes.items() if replica.is_synchronous}
         if len(synchronous) < 2 or not synchronous.issuperset((*target, *group.primaries)):
             raise refused(line, "a planned failover needs synchronous commit on both replicas")

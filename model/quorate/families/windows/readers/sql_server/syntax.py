@@ -1,4 +1,4 @@
-"""Finds the statements about availability groups and endpoints in T-SQL, without running it."""
+"""Finds the statements that set up availability groups in T-SQL, without running it."""
 
 import re
 from collections.abc import Iterator, Sequence
@@ -19,10 +19,15 @@ _STARTS = """
     SET THROW UPDATE USE WAITFOR WHILE
 """
 STARTS = frozenset(_STARTS.split())
-"""The words with which a statement begins. T-SQL needs no semicolon after the one before."""
+ENDS = STARTS | {";", ":"}
+"""The words that end a statement. T-SQL needs no semicolon before the next one starts."""
 _STORED = {"PROC", "PROCEDURE", "TRIGGER", "FUNCTION"}
 _NO_BLOCKS = {"TRAN", "TRANSACTION", "DISTRIBUTED", "DIALOG", "CONVERSATION"}
 _GROUP = ["AVAILABILITY", "GROUP"]
+_OF_SERVER = re.compile(
+    r"(?:CREATE|ALTER|DROP) ENDPOINT |RESTORE (?:DATABASE|LOG) "
+    r"|ALTER DATABASE \S* SET HADR AVAILABILITY GROUP = "
+)
 _IN_CASE = "it is inside a CASE"
 _LONGEST_VALUE = 1000
 _MOST_TOKENS = 10_000
@@ -53,8 +58,8 @@ class Statement:
     doubt: str = ""
 
     @property
-    def is_about_endpoint(self) -> bool:
-        return [token.word for token in self.tokens[1:2]] == ["ENDPOINT"]
+    def is_about_server(self) -> bool:
+        return _is_about_server(self.tokens)
 
 
 def statements_in(text: str) -> Iterator[Statement]:
@@ -77,13 +82,17 @@ def statements_in(text: str) -> Iterator[Statement]:
             yield Statement((), token.line, doubt=f"line {token.line} has dynamic SQL about it")
         elif token.word == "HADR" and following[:1] in (["SUSPEND"], ["OFF"]):
             yield Statement((), token.line, doubt=f"line {token.line} stops data movement")
-        elif token.word in {"CREATE", "ALTER", "DROP"} and (
-            following[:2] == _GROUP or following[:1] == ["ENDPOINT"]
+        elif token.word in {"CREATE", "ALTER", "DROP", "RESTORE"} and (
+            following[:2] == _GROUP or _is_about_server(tokens[index : index + 9])
         ):
             is_permission = index > 0 and tokens[index - 1].word in {"GRANT", "DENY", "REVOKE", ","}
             if not is_permission:
                 own = tokens[index : index + _MOST_TOKENS]
                 yield Statement(own, token.line, server, flow.doubt)
+
+
+def _is_about_server(tokens: Sequence[Token]) -> bool:
+    return bool(_OF_SERVER.match(" ".join(token.word for token in tokens[:9])))
 
 
 def _after_sqlcmd(lines: Sequence[str]) -> tuple[list[str], dict[int, tuple[str, str]]]:

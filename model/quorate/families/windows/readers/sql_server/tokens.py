@@ -3,7 +3,7 @@
 import re
 from collections.abc import Sequence
 
-from quorate.families.windows.readers.sql_server.syntax import STARTS, Token
+from quorate.families.windows.readers.sql_server.syntax import ENDS, Token
 
 USE_QUERY = "check the result of a query on sys.availability_replicas instead"
 _IN_HARMLESS_OPTIONS = """
@@ -95,7 +95,7 @@ class Tokens:
         return any(token.word in words for token in self._tokens)
 
     def end(self, *, of_statement: bool = False) -> None:
-        if self and not (of_statement and self._tokens[self._at].word in {";", ":", *STARTS}):
+        if self and not (of_statement and self._tokens[self._at].word in ENDS):
             self.next()
             raise self.unclear()
 
