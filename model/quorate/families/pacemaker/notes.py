@@ -7,26 +7,20 @@ from dataclasses import replace
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
-from quorate.families.pacemaker.addresses import (
-    address_on_standby,
-    has_address_on_any_instance,
-    stray_addresses,
-    unattached_addresses,
-)
+from quorate.families.pacemaker.addresses import on_addresses
 from quorate.families.pacemaker.agents import owned_by
-from quorate.families.pacemaker.config import HANA_AGENTS, Colocation, Config
+from quorate.families.pacemaker.config import HANA_AGENTS, Config
 from quorate.families.pacemaker.dependencies import dependencies_of
 from quorate.families.pacemaker.fencing.disks import on_disks
 from quorate.families.pacemaker.fencing.notes import Remark, on_fencing, on_sbd, on_votes, some_of
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.rivals import rivalries_of
-from quorate.families.pacemaker.settings import promoted_role
 from quorate.text import written
 
 
 def notes_on(config: Config, source: str) -> Iterator[Note]:
     """Most rest on the absence of a setting, so they need the whole configuration."""
-    of_whole = on_fencing, on_sbd, on_disks, _addresses, _resources
+    of_whole = on_fencing, on_sbd, on_disks, on_addresses, _resources
     for remarks in of_whole if config.is_whole else (on_votes,):
         for remark in remarks(config):
             kind, place = remark.kind, remark.place or Place(source)
@@ -96,48 +90,6 @@ def _start_conditions(config: Config, file: Place) -> Iterator[Note]:
             yield Note(NoteKind.NOW, place, text, id="no-promotion-score", about=about)
 
 
-def _addresses(config: Config) -> Iterator[Remark]:
-    has_address = {config.resource[c.primary].name for c in config.colocations if c.score > 0}
-    on_standby = {address_on_standby(config, one) for one in _with_any_instance(config)}
-    for address, service, needs_promoted, order in stray_addresses(config):
-        has_address.add(service.name)
-        if address in on_standby:
-            continue
-        name = f"{'the promoted ' if needs_promoted else ''}{written(service.name)}"
-        text = (
-            f"the address {written(address.name)} is ordered with {name} but not colocated with "
-            "it, so they may run on different nodes; add a colocation constraint"
-        )
-        yield Remark(NoteKind.WARNING, order.place, text, id="address-not-colocated")
-    for address, service in unattached_addresses(config):
-        has_address.add(service.name)
-        name = f"{'the promoted ' if service.is_promotable else ''}{written(service.name)}"
-        text = (
-            f"the address {written(address.name)} is colocated with no service, and {name} has no "
-            "address, so they may run on different nodes; add a colocation constraint"
-        )
-        # The guides for SAP HANA always have an address, but no order that would identify it.
-        if any(member.type in HANA_AGENTS for member in service.members):
-            yield Remark(NoteKind.WARNING, address.place, text, id="address-not-colocated")
-        else:
-            yield Remark(NoteKind.WARNING, address.place, text, id="unattached-address")
-    for member in config.primitive.values():
-        if member.type in HANA_AGENTS and config.resource[member.name].name not in has_address:
-            text = (
-                f"no IP address is colocated with the promoted {written(member.name)}, so no "
-                "address moves to the new primary after a takeover"
-            )
-            yield Remark(NoteKind.DOUBTFUL, member.place, text, id="hana-without-address")
-
-
-def _with_any_instance(config: Config) -> Iterator[Colocation]:
-    for colocation in config.colocations:
-        is_for_any = colocation.primary_role == "Started" and colocation.score > 0
-        is_single = config.resource[colocation.resource].clone is None
-        if is_for_any and is_single and config.resource[colocation.primary].is_promotable:
-            yield colocation
-
-
 def _resources(config: Config) -> Iterator[Remark]:
     for node in config.nodes:
         if node.standby or node.maintenance:
@@ -162,18 +114,6 @@ def _resources(config: Config) -> Iterator[Remark]:
             f"the checks cover only this site, and assume {text}",
             id="ticket",
         )
-    for colocation in _with_any_instance(config):
-        text = (
-            f"the constraint {written(colocation.id)} places {written(colocation.resource)} "
-            f"with any instance of {written(colocation.primary)}; to follow the primary, "
-            f"specify the {promoted_role(config.version)} role"
-        )
-        if address_on_standby(config, colocation):
-            yield Remark(NoteKind.WARNING, colocation.place, text, id="address-on-standby")
-        else:
-            is_address = has_address_on_any_instance(config, colocation)
-            kind = NoteKind.WARNING if is_address else NoteKind.DOUBTFUL
-            yield Remark(kind, colocation.place, text, id="colocation-without-role")
     members = [member for member in config.primitive.values() if not member.is_fence_device]
     for member in members:
         name, on_fail = written(member.name), dict(member.on_fail)

@@ -26,12 +26,10 @@ def decoded(data: Mapping[str, Any]) -> PacemakerScenario:
     raise ValueError("no property has this scenario")
 
 
-def _differs_in_needs(today: object, then: PacemakerScenario) -> bool:
-    if not isinstance(today, PacemakerScenario):
-        return False
-    return today == replace(
-        then, has_all_needs=today.has_all_needs, implied_needs=today.implied_needs
-    )
+def _without_needs(scenario: object) -> object:
+    if isinstance(scenario, PacemakerScenario):
+        return replace(scenario, has_all_needs=False, implied_needs=())
+    return scenario
 
 
 def claims_under(scenario: PacemakerScenario) -> Sequence[Claim]:
@@ -42,9 +40,8 @@ def claims_under(scenario: PacemakerScenario) -> Sequence[Claim]:
     if not claims and scenario == PacemakerScenario(scenario.subject, "all") and scenario.tasks:
         return [doubted(no_loop(scenario))]
     if not claims and scenario.kind in {"start", "stop", "beside"}:
-        current = [
-            c for c in claims_of(scenario.subject) if _differs_in_needs(c.scenario, scenario)
-        ]
+        basic = _without_needs(scenario)
+        current = [c for c in claims_of(scenario.subject) if _without_needs(c.scenario) == basic]
         if current and (scenario.uses if scenario.kind == "beside" else scenario.demands):
             return [replace(claim, scenario=scenario) for claim in current]
     if not claims and scenario.kind == "takeover":
