@@ -74,6 +74,10 @@ STORAGE = {
     "a Dockerfile's volume": (built(f"FROM debian\nVOLUME {DATA_DIR}", UNMOUNTED), "anonymous"),
     "a replaced volume": (built('FROM debian\nVOLUME ["/var/lib/postgresql/"]'), "persistent"),
     "an image's inner volume": (built("FROM postgres:16"), "anonymous"),
+    "a volume in its place": (
+        swapped(built("FROM postgres:16"), "/var/lib/postgresql]", f"{DATA_DIR}]"),
+        "persistent",
+    ),
     "an image's outer volume": (built("FROM postgres:18"), "persistent"),
     "an unknown path": (NO_DATA_DIR, "assumed"),
     "an unknown path beside tmpfs": (with_key("tmpfs: /pg", NO_DATA_DIR), "unknown"),
@@ -105,6 +109,7 @@ def test_data_outside_every_volume_can_be_lost(verdict):
         (with_key("privileged: false", WATCHED), True),
         (with_mount("/dev/watchdog:/dev/watchdog", WATCHED), True),
         (with_key("devices: [/dev/watchdog]", WATCHED), False),
+        (with_key("devices: [/dev/watchdog:rw]", WATCHED), False),
         (with_key("devices: [/dev/watchdog1:/dev/watchdog:rw]", WATCHED), False),
         (with_key("devices: [{source: /dev/watchdog}]", WATCHED), False),
         (with_key("privileged: true", WATCHED), False),

@@ -5,7 +5,7 @@ import posixpath
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from itertools import combinations, permutations
 from pathlib import PurePosixPath
 
@@ -56,6 +56,8 @@ class _Node:
     zone: Value | None
     persists: Value | None
     is_scheduled: bool
+    storage: dict[str, Volume] = field(default_factory=dict)
+    """The least durable storage of each program whose data is not on an ordinary disk."""
 
     @property
     def programs(self) -> list[str]:
@@ -241,7 +243,6 @@ class Assembly:
         return [*(v for i in self._instances_in(unit, program) for v in i.volumes), *unit.volumes]
 
     def _storage(self, node: _Node, program: str) -> Volume | None:
-        """Return the least durable storage of a program's data, or None for an ordinary disk."""
         unit = node.unit
         has_tmpfs = unit and any(volume.persists is False for volume in unit.volumes)
         may_forget = program == "sentinel" and unit and (unit.kind == "pod" or has_tmpfs)
@@ -264,7 +265,9 @@ class Assembly:
             is_absolute = path.startswith("/")
             if volume := volume_at(path if is_absolute else "/", volumes):
                 yield volume
-                yield from _mounted_within(path, volumes)
+                # A part of the directory, such as its log, may have a volume of its own.
+                inner = (own for own in volumes if own.path.startswith(f"{path}/") and is_absolute)
+                yield from filter(_may_hold_data, inner)
             elif not has_own_files:
                 continue
             elif not (volumes or instances):
@@ -298,13 +301,14 @@ class Assembly:
         self._check_storage(nodes)
         zones = {n.zone.text for n in nodes if n.zone and n.unit and n.zone is n.unit.zone}
         zones -= {site.name for site in config.sites}
+        with_data = (p for node in nodes for p in node.programs if p in _WITH_DATA)
         return replace(
             config,
             nodes=tuple(self._host(node, nodes) for node in nodes),
             sites=(*config.sites, *map(Site, sorted(zones))),
             scheduling=self._scheduling(nodes),
             placement=tuple(row for node in nodes for row in self._rows(node)),
-            lasting_data=dict(self._lasting_data(nodes)),
+            lasting_data={program: _lasts(program, nodes) for program in with_data},
             places={**dict(_places(nodes)), **config.places},
         )
 
@@ -342,12 +346,11 @@ class Assembly:
     def _host(self, node: _Node, nodes: Sequence[_Node]) -> Host:
         machine = node.machine.text if node.machine else None
         is_alone = sum(bool(n.machine and n.machine.text == machine) for n in nodes) == 1
-        storage = {program: self._storage(node, program) for program in node.programs}
         return Host(
             node.name,
             site=node.zone.text if node.zone else None,
             machine=None if is_alone and machine == node.name else machine,
-            volatile=tuple(p for p, own in storage.items() if own and own.persists is False),
+            volatile=tuple(p for p, own in node.storage.items() if own.persists is False),
         )
 
     def _check_machines(self, nodes: Sequence[_Node]) -> None:
@@ -405,25 +408,15 @@ class Assembly:
             self._doubts.missing(("survives-site",), self._doubts.place, reason)
 
     def _check_storage(self, nodes: Sequence[_Node]) -> None:
-        def is_open(node: _Node) -> bool:
-            volumes = (self._storage(node, program) for program in node.programs)
-            return any(volume and volume.persists is None for volume in volumes)
-
-        if missing := [*filter(is_open, nodes)]:
+        for node in nodes:
+            node.storage = {p: own for p in node.programs if (own := self._storage(node, p))}
+            for volume in (own for own in node.storage.values() if own.is_anonymous):
+                text = "the data is on anonymous volumes, which docker compose down abandons"
+                self._doubts.note(NoteKind.ASSUMED, volume.place, text, id="anonymous-volume")
+        if missing := [n for n in nodes if any(v.persists is None for v in n.storage.values())]:
             names, lines = named([n.name for n in missing]), _lines(missing, "persistent = true")
             reason = f"the files do not show whether the data of {names} persists; if so, {lines}"
             self._doubts.missing(DATA, self._doubts.place, reason)
-        for node, program in ((n, p) for n in nodes for p in n.programs if p in _WITH_DATA):
-            if (volume := self._storage(node, program)) and volume.is_anonymous:
-                text = "the data is on anonymous volumes, which docker compose down abandons"
-                self._doubts.note(NoteKind.ASSUMED, volume.place, text, id="anonymous-volume")
-
-    def _lasting_data(self, nodes: Sequence[_Node]) -> Iterator[tuple[str, bool]]:
-        """Yield each program with data, and whether all its copies outlast their containers."""
-        for program in _WITH_DATA:
-            volumes = [self._storage(node, program) for node in nodes if program in node.programs]
-            if volumes:
-                yield program, all(v.persists and not v.is_anonymous for v in volumes if v)
 
     def _scheduling(self, nodes: Sequence[_Node]) -> Scheduling | None:
         """Restate the deployment's rules for the nodes of the cluster."""
@@ -462,7 +455,7 @@ class Assembly:
         zone = Fact(node.zone.text, node.zone.place) if node.zone else None
         for program in node.programs:
             storage = Fact("persistent") if program in _WITH_DATA else None
-            if volume := self._storage(node, program):
+            if volume := node.storage.get(program):
                 word = {True: "persistent", False: "volatile", None: "unknown"}[volume.persists]
                 storage = Fact(": ".join(filter(None, (word, volume.description))), volume.place)
             own = [p for p in node.processes if p.kind == program]
@@ -479,6 +472,11 @@ class Assembly:
                 yield Placed(node.name, Fact(program, place), machine, zone, storage)
 
 
+def _lasts(program: str, nodes: Iterable[_Node]) -> bool:
+    volumes = (node.storage[program] for node in nodes if program in node.storage)
+    return all(volume.persists and not volume.is_anonymous for volume in volumes)
+
+
 def _durability(volume: Volume) -> tuple[int, bool]:
     return (False, None, True).index(volume.persists), not volume.is_anonymous
 
@@ -486,12 +484,6 @@ def _durability(volume: Volume) -> tuple[int, bool]:
 def _may_hold_data(volume: Volume) -> bool:
     """Configuration files, certificates, sockets and temporary files are mounted as well."""
     return volume.is_writable and not (_NO_DATA.search(volume.path) or is_in_memory(volume.path))
-
-
-def _mounted_within(path: str, volumes: Sequence[Volume]) -> Iterator[Volume]:
-    """Yield the volumes that hold a part of a data directory, such as its log."""
-    inner = (own for own in volumes if path and PurePosixPath(own.path).is_relative_to(path))
-    return filter(_may_hold_data, inner)
 
 
 def _volume_of_file(instance: Instance, volumes: Sequence[Volume]) -> Volume:

@@ -192,14 +192,8 @@ class Doubts:
             document = document.with_value(name, Value(None, document.place))
         return document
 
-    def look_up(
-        self,
-        table: SettingsTable[Claims],
-        settings: Iterable[tuple[str, Value]],
-        *,
-        erases_data: bool = False,
-    ) -> None:
+    def look_up(self, table: SettingsTable[Claims], settings: Iterable[tuple[str, Value]]) -> None:
         for name, value in settings:
             text = NESTED_VALUE if isinstance(value.data, dict | list) else value.text
             if found := unmodelled(table, name, text, value.place):
-                self.unknown(found.claims, value.place, found.reason, erases_data=erases_data)
+                self.unknown(found.claims, value.place, found.reason)

@@ -217,16 +217,10 @@ class Service:
         settings = self.settings
         if settings["privileged"].text not in {"", "false"} or settings["device_cgroup_rules"]:
             return None
-        paths = []
-        for device in settings["devices"].items:
-            if isinstance(device.data, dict):
-                parts = [device[key].text for key in ("source", "target")]
-            else:
-                parts = device.text.split(":")
-            if not parts[0].startswith("/") or "$" in "".join(parts):
-                return None
-            paths.append([part for part in parts if part.startswith("/")][-1])
-        return paths
+        devices = [_parts_of(device) for device in settings["devices"].items]
+        # Permissions such as rw may follow a path that is the same on both sides.
+        paths = [target if target.strip("rwm") else source for source, target, _ in devices]
+        return paths if all(re.fullmatch("/[^$]*", path) for path in paths) else None
 
     def _bind_mounts(self) -> Iterator[Mount]:
         for source, target, is_writable in map(_parts_of, self._volumes):
