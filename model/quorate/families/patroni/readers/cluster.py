@@ -391,21 +391,21 @@ def _tags(tags: Value) -> tuple[bool, bool, int]:
     return is_set("nofailover", "failover_priority"), nosync, priority
 
 
+def _log_directories(own: Value) -> dict[str, Value]:
+    logs = []
+    for option in (*own["bootstrap.initdb"].items, *own["postgresql.basebackup"].items):
+        if isinstance(option.data, dict):
+            logs.append(option["waldir"])
+        elif isinstance(option.data, str) and option.data.startswith("waldir="):
+            logs.append(replace(option, data=option.data.removeprefix("waldir=")))
+    return {log.text: log for log in logs}
+
+
 def _member(reading: Reading, host: str, server: Server, dynamic: Dynamic) -> Member:
     own = server.own
     reading.check_storage(own["postgresql.data_dir"])
-    logs = set()
-    for options in (own["bootstrap.initdb"], own["postgresql.basebackup"]):
-        for option in options.data if isinstance(options.data, list) else [options]:
-            if isinstance(option.data, str) and option.data.startswith("waldir="):
-                log = replace(option, data=option.data.removeprefix("waldir="))
-            elif isinstance(option.data, dict):
-                log = option["waldir"]
-            else:
-                continue
-            reading.check_storage(log)
-            logs.add(log.text)
-    for path in sorted(logs):
+    for path, log in _log_directories(own).items():
+        reading.check_storage(log)
         reading.assembly.stores(server.setup.process, path)
     commit = server.setting("postgresql.parameters.synchronous_commit")
     reported = server.state["pg_settings.synchronous_commit"]

@@ -4,20 +4,20 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from difflib import get_close_matches
-from ipaddress import ip_network
 from itertools import permutations, product
 
 from quorate.families.deployment.hosts import remote
 from quorate.families.deployment.reading import SURVIVAL, Reading
 from quorate.families.deployment.values import Value, commonest_first, port_of
 from quorate.families.etcd.readers.listeners import check_reachable, share_socket
-from quorate.families.kit.machines import host_of, is_mistyped_host
+from quorate.families.kit.machines import is_mistyped_host
 from quorate.families.patroni.config import Dynamic
 from quorate.families.patroni.readers.hba import (
     LOOPBACK,
     REPLICATION,
     Connection,
     admits,
+    includes,
     is_malformed,
 )
 from quorate.families.patroni.readers.postgresql import Server
@@ -379,20 +379,6 @@ def _login(section: Value) -> str:
     return f"{login['username'].text}:{login['password'].text}" if login else section["auth"].text
 
 
-def _excludes(allowlist: Value, client: Server) -> bool:
-    """Whether an allowlist has only networks, and none has a known address of the client."""
-    entries = [entry.text for entry in allowlist.items if not re.match(_LOCAL, entry.text)]
-    hosts = (host_of(address) for address in client.setup.process.addresses)
-    addresses = [host for host in hosts if not isinstance(host, str)]
-    try:
-        networks = [ip_network(entry, strict=False) for entry in entries]
-    except ValueError:
-        return False
-    if not networks:
-        return bool(allowlist.data and client.setup.process.addresses)
-    return bool(addresses) and not any(own in net for own, net in product(addresses, networks))
-
-
 def _check_rest_api(reading: Reading, server: Server, client: Server, dynamic: Dynamic) -> None:
     """F3. Failsafe mode needs POST requests between the members, and quorum mode GET requests."""
     api = server.own["restapi"]
@@ -404,10 +390,12 @@ def _check_rest_api(reading: Reading, server: Server, client: Server, dynamic: D
         reading.condition(SURVIVAL, "the members accept each other's REST API certificates")
     if not dynamic.failsafe_mode:
         return
-    if not api["allowlist_include_members"].data and _excludes(api["allowlist"], client):
+    allowlist, has_members = api["allowlist"], api["allowlist_include_members"].data
+    answers = {includes(entry.text, client.setup.process.addresses) for entry in allowlist.items}
+    if answers == {False} and client.setup.process.addresses and not has_members:
         reason = "restapi.allowlist omits a member, so failsafe mode may not work; add every member"
-        reading.possible_flaw(api["allowlist"].place, reason)
-    elif api["allowlist"].data or api["allowlist_include_members"].data:
+        reading.possible_flaw(allowlist.place, reason)
+    elif allowlist.data or has_members:
         what = "restapi.allowlist itself admits every member, as failsafe mode needs"
         reading.condition(SURVIVAL, what)
     if wanted := _login(api):

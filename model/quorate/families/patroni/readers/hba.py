@@ -110,13 +110,18 @@ def _has_address(field: str, connection: Connection) -> bool | None:
         return field == "all" or connection.is_same_host
     if field == "samenet":
         return connection.is_same_host or None
+    return includes(field, connection.addresses)
+
+
+def includes(field: str, addresses: Sequence[str]) -> bool | None:
+    """Whether a network or host name covers one of the addresses, or None if that is not known."""
     try:
         network = ip_network(field, strict=False)
     except ValueError:
-        if any(same_machine(field, own) for own in connection.addresses):
+        if any(same_machine(field, own) for own in addresses):
             return True
         return False if field == "localhost" else None
-    numbers = [own for own in map(host_of, connection.addresses) if not isinstance(own, str)]
+    numbers = [own for own in map(host_of, addresses) if not isinstance(own, str)]
     if numbers or network.network_address.is_loopback:
         return any(number in network for number in numbers)
     return (network.version == 4 and network.prefixlen == 0) or None
