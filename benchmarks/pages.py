@@ -1,4 +1,4 @@
-"""Measures the review pages of large clusters: their size and their load time in Chromium.
+"""Measures the review pages of large clusters: their size, and how they load and scroll.
 
     python -m benchmarks.pages [--keep FOLDER] [--write]
 
@@ -10,8 +10,10 @@ import shutil
 import sys
 import tempfile
 import time
+from collections import Counter
 from pathlib import Path
 from statistics import median
+from typing import Any
 
 from playwright.sync_api import Browser, sync_playwright
 
@@ -19,7 +21,7 @@ from benchmarks.clusters import share_file
 from benchmarks.proxmox import proxmox_folder
 from benchmarks.run import PAGE, ROOT, machine, replaced, timed
 
-MOST_MEGABYTES, MOST_SECONDS = 3.0, 2.0
+MOST_MEGABYTES, MOST_SECONDS, MOST_TASK_MILLISECONDS = 3.0, 2.0, 50
 BROWSERS = ("chromium", "chromium-browser", "chromium-headless-shell", "google-chrome")
 
 _PAINTED = "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))"
@@ -37,6 +39,29 @@ def seconds_to_open(browser: Browser, page: Path) -> float:
     return seconds
 
 
+def longest_scroll_task(browser: Browser, page: Path) -> float:
+    """Scrolls to the end, and returns the longest task of the painting thread, in CPU ms."""
+    events, ended = list[dict[str, Any]](), list[object]()
+    with browser.new_page(viewport={"width": 1200, "height": 1000}) as tab:
+        tab.goto(page.resolve().as_uri())
+        tab.evaluate(_PAINTED)
+        tracing = browser.new_browser_cdp_session()
+        tracing.on("Tracing.dataCollected", lambda some: events.extend(some["value"]))
+        tracing.on("Tracing.tracingComplete", ended.append)
+        categories = {"includedCategories": ["toplevel", "devtools.timeline"]}
+        tracing.send("Tracing.start", {"traceConfig": categories, "transferMode": "ReportEvents"})
+        for _ in range(0, tab.evaluate("document.documentElement.scrollHeight"), 800):
+            tab.mouse.wheel(0, 800)
+            tab.evaluate(_PAINTED)
+        tracing.send("Tracing.end")
+        while not ended:
+            tab.wait_for_timeout(50)
+    threads = Counter((event["pid"], event["tid"]) for event in events if event["name"] == "Paint")
+    [(own, _)] = threads.most_common(1)
+    tasks = [e for e in events if (e["pid"], e["tid"]) == own and e["name"].endswith("RunTask")]
+    return float(max(task.get("tdur", 0) for task in tasks)) / 1000
+
+
 def table(folder: Path, browser: Browser) -> tuple[str, bool]:
     """Reviews the clusters in `folder`. Returns the table and whether the limits are met."""
     clusters = {
@@ -44,8 +69,8 @@ def table(folder: Path, browser: Browser) -> tuple[str, bool]:
         "Proxmox VE, 8 nodes, 500 guests": proxmox_folder(folder, 8, 500),
     }
     text, within_limits = machine(1), True
-    text += "| cluster | `review` CPU s | peak MB | page MB | opens in s |\n"
-    text += "| --- |" + " ---: |" * 4 + "\n"
+    text += "| cluster | `review` CPU s | peak MB | page MB | opens in s | longest task ms |\n"
+    text += "| --- |" + " ---: |" * 5 + "\n"
     for about, cluster in clusters.items():
         print(f"Reviewing: {about}", file=sys.stderr)
         output = folder / f"{cluster.stem}-review"
@@ -53,9 +78,11 @@ def table(folder: Path, browser: Browser) -> tuple[str, bool]:
         [page] = output.glob("*.html")
         megabytes = page.stat().st_size / 1e6
         seconds = median(seconds_to_open(browser, page) for _ in range(3))
+        task = median(longest_scroll_task(browser, page) for _ in range(3))
         within_limits &= megabytes <= MOST_MEGABYTES and seconds <= MOST_SECONDS
+        within_limits &= task <= MOST_TASK_MILLISECONDS
         text += f"| {about} | {cost.cpu:.1f} | {cost.megabytes:.0f} "
-        text += f"| {megabytes:.2f} | {seconds:.2f} |\n"
+        text += f"| {megabytes:.2f} | {seconds:.2f} | {task:.0f} |\n"
     return text, within_limits
 
 
@@ -75,7 +102,7 @@ def main() -> None:
     if options.write:
         PAGE.write_text(replaced(PAGE.read_text(encoding="utf-8"), "pages", text), encoding="utf-8")
     if not within_limits:
-        sys.exit(f"A page exceeds {MOST_MEGABYTES:g} MB or takes over {MOST_SECONDS:g} s to open.")
+        sys.exit("A page is too large, opens too slowly or does not scroll smoothly.")
 
 
 if __name__ == "__main__":

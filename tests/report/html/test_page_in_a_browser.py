@@ -4,7 +4,6 @@ on paper. The reviews contain ready values, so nothing is decided here."""
 import os
 import re
 import shutil
-from collections import Counter
 from dataclasses import replace
 
 import pytest
@@ -15,7 +14,6 @@ from quorate.families.windows.review.matrix import Matrix, MatrixCell, MatrixRow
 from quorate.report.html.audit import AuditedClaim, AuditedCluster, FleetAudit, fleet_page
 from quorate.report.html.review import page as page_of
 from tests.cli.running import quorate
-from tests.handmade import with_claim
 from tests.report.html.ready_review import HOSTILE, REVIEW, sections_with
 
 pytestmark = pytest.mark.external
@@ -216,52 +214,6 @@ def test_paper_has_the_whole_run_and_no_buttons(page):
     # What A4 has between its margins of 15 mm; Letter has more.
     page.set_viewport_size({"width": 680, "height": 900})
     assert page.evaluate("document.documentElement.scrollWidth") <= 680
-
-
-SMOOTH = 50_000
-"""The longest task in microseconds; readers would notice a longer one."""
-
-
-@pytest.fixture
-def large(browser, tmp_path):
-    """A page with as much content as for 16 nodes with 50 groups, completely drawn."""
-    runs = tuple(
-        replace(run, anchor=f"run-{number}", background=number > 10)
-        for number, run in enumerate(REVIEW.runs * 50, 1)
-    )
-    results = tuple(with_claim(REVIEW.results[0], name=f"claim {n}", about="") for n in range(1500))
-    path = tmp_path / "large.html"
-    text = page_of(replace(REVIEW, runs=runs, results=results))
-    path.write_text(text, encoding="utf-8")
-    page = browser.new_page(viewport={"width": 1200, "height": 900})
-    page.goto(path.as_uri())
-    # A headless browser may never announce an idle period.
-    page.evaluate("new Promise((done) => requestIdleCallback(done, {timeout: 10000}))")
-    yield page
-    page.close()
-
-
-def test_a_large_page_scrolls_smoothly(browser, large):
-    """Measures single tasks of the thread that paints, so it does not depend on what else the
-    machine does."""
-    height = large.evaluate("document.documentElement.scrollHeight")
-    hand, tracing = large.context.new_cdp_session(large), browser.new_browser_cdp_session()
-    events, ended = [], []
-    tracing.on("Tracing.dataCollected", lambda some: events.extend(some["value"]))
-    tracing.on("Tracing.tracingComplete", ended.append)
-    categories = {"includedCategories": ["toplevel", "devtools.timeline"]}
-    tracing.send("Tracing.start", {"traceConfig": categories, "transferMode": "ReportEvents"})
-    for _ in range(0, height, 800):
-        wheel = {"type": "mouseWheel", "x": 600, "y": 400, "deltaX": 0, "deltaY": 800}
-        hand.send("Input.dispatchMouseEvent", wheel)
-    tracing.send("Tracing.end")
-    while not ended:
-        large.wait_for_timeout(50)
-    assert large.evaluate("scrollY") > height / 2
-    threads = Counter((event["pid"], event["tid"]) for event in events if event["name"] == "Paint")
-    [(own, _)] = threads.most_common(1)
-    tasks = [e for e in events if (e["pid"], e["tid"]) == own and e["name"].endswith("RunTask")]
-    assert max(task.get("tdur", 0) for task in tasks) < SMOOTH
 
 
 def test_without_a_script_it_is_read_as_it_stands(browser, address):
