@@ -733,9 +733,6 @@ WINDOWS = {
             r"replicas = [^]]*]",
             'hosted_by = ["SQL3", "SQL1", "SQL2"]\nautomatic_failover_set = ["SQL1", "SQL2"]',
         ),
-        "basic-group": example("availability-group-dr.toml").sub(
-            "replicas = ", r"basic = true\n\g<0>"
-        ),
     },
     (CONDITION, "data-in-reach of VM1"): {"replication-mode": STRETCHED.sub("replication = .*")},
     (NO_PROOF, "can-commit-after-crash of AG1"): {

@@ -765,11 +765,6 @@ NOTES = {
         NoEffect("the failure of a single database is not among the required faults"),
         "Set `DB_FAILOVER = ON`.",
     ),
-    "basic-group": NoteType(
-        "A basic availability group has more than two replicas.",
-        Defect(_FAILOVER, "the group is not a basic one"),
-        "Keep two replicas, or use Enterprise Edition.",
-    ),
     "primary-not-automatic": NoteType(
         "The first host in `hosted_by` is not in the automatic failover set.",
         Undecided(_FAILOVER, "the primary replica is in the automatic failover set"),

@@ -186,7 +186,6 @@ def test_a_sound_script_has_a_condition_only_for_what_it_omits(files, is_complet
         ({"rows.csv": query(endpoint_url="TCP://SQL1:5022")}, "replica-cut-off"),
         ({"rows.csv": query(db_failover=0)}, "no-database-failover"),
         ({"rows.csv": query(db_failover="False"), "group.sql": JOINED}, "no-database-failover"),
-        ({"rows.csv": query(TRIO, basic_features=1)}, "basic-group"),
     ],
 )
 def test_other_mistakes_are_found(files, note_id):
@@ -260,6 +259,11 @@ def test_the_session_timeout_of_a_synchronous_replica_is_in_the_wait(files, is_m
     for estimate in map(Estimate, (loaded, converted)):
         assert (estimate.wait.most <= 60) == is_met
         assert not any("SESSION_TIMEOUT" in text for text in estimate.conditions)
+
+
+def test_a_basic_group_with_three_replicas_is_refused():
+    with pytest.raises(quorate.InputError, match="at most two replicas"):
+        findings({"rows.csv": query(TRIO, basic_features=1)})
 
 
 def test_the_options_survive_a_conversion():

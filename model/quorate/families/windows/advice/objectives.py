@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from itertools import chain
 from math import ceil, inf
 
 from quorate.checker.family import ByHand, Edit
@@ -48,8 +49,7 @@ def objective_edits(config: Imported) -> Iterator[_Offer]:
             limits = dict.fromkeys((("ResiliencyDefaultPeriod", ""), *periods), period)
             yield from ((edit, cost) for edit in _lowered(config, settings, limits))
     yield from _heartbeats(config, settings)
-    yield from _shorter_sessions(config)
-    for decision, changed, cost in _data_changes(cluster):
+    for decision, changed, cost in chain(_shorter_sessions(config), _data_changes(cluster)):
         yield (
             Edit(replace(config, cluster=changed), decision, steps_between(cluster, changed)),
             cost,
@@ -68,7 +68,7 @@ def _more_voters(config: Imported) -> Iterator[_Offer]:
         yield Edit(changed_to(config, option.cluster), text, commands), decision.rationale.cost
 
 
-def _shorter_sessions(config: Imported) -> Iterator[_Offer]:
+def _shorter_sessions(config: Imported) -> Iterator[tuple[str, Cluster, str]]:
     """Restore the default of each synchronous replica whose timeout exceeds the objective (T10)."""
     cluster, limit = config.cluster, max(config.objectives.takeover or inf, SESSION_TIMEOUT)
 
@@ -82,10 +82,8 @@ def _shorter_sessions(config: Imported) -> Iterator[_Offer]:
         return replace(group, replicas=tuple(replicas))
 
     if (groups := tuple(map(shortened, cluster.groups))) != cluster.groups:
-        changed = replace(cluster, groups=groups)
-        decision = f"lower SESSION_TIMEOUT to {SESSION_TIMEOUT}"
-        edit = Edit(replace(config, cluster=changed), decision, steps_between(cluster, changed))
-        yield edit, f"A secondary that is silent for {SESSION_TIMEOUT} s then has to catch up."
+        cost = f"A secondary that is silent for {SESSION_TIMEOUT} s then has to catch up."
+        yield f"lower SESSION_TIMEOUT to {SESSION_TIMEOUT}", replace(cluster, groups=groups), cost
 
 
 def _heartbeats(config: Imported, settings: Settings) -> Iterator[_Offer]:

@@ -27,7 +27,7 @@ from quorate.families.windows.readers.folder import (
     refuse_many_files,
     skipped_folder,
 )
-from quorate.families.windows.readers.sql_server.script import is_server_script, is_group_script
+from quorate.families.windows.readers.sql_server.script import is_setup_script
 
 MOST_MEMBERS = 100_000
 MOST_UNPACKED_BYTES = 4 * MOST_EXPORTED_BYTES
@@ -57,8 +57,7 @@ def _group_script(entry: File | Skipped) -> tuple[str, str] | None:
     if isinstance(entry, Skipped) or entry.path.suffix.lower() != ".sql":
         return None
     name, content = shown(entry.path), entry.first_bytes(MOST_BYTES + 1)
-    head = beginning(content, MOST_BYTES)
-    if not (is_group_script(name, head) or is_server_script(name, head)):
+    if not is_setup_script(name, beginning(content, MOST_BYTES)):
         return None
     refuse_long(content, MOST_BYTES, name)
     return name, exported_text(content, name)

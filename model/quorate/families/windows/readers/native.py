@@ -83,7 +83,7 @@ from quorate.families.windows.readers.replica_hosts import (
     with_replica_hosts,
 )
 from quorate.families.windows.readers.replica_modes import (
-    check_required_secondaries,
+    check_group_options,
     mode_notes,
     with_replicas,
 )
@@ -194,7 +194,7 @@ def _imported(document: Table, origin: Origin) -> Imported:
     cluster = _cluster(with_leases(values, document), name)
     cluster = with_pool_layout(cluster, per_site=values["pool_per_site"])
     cluster = with_replica_hosts(cluster, values["groups"])
-    check_required_secondaries(cluster)
+    check_group_options(cluster)
     requirements = _requirements(values["survives"] or {}, document.get("survives", {}))
     _check_steps(requirements, cluster)
     exposed = _exposure(values)

@@ -7,7 +7,7 @@ from quorate.checker.notes import Note, NoteKind
 from quorate.families.kit.names import rejected
 from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster
-from quorate.families.windows.config.groups import Replica, Replication
+from quorate.families.windows.config.groups import MOST_BASIC_REPLICAS, Replica, Replication
 from quorate.families.windows.config.replicas import failover_set
 from quorate.families.windows.readers.checked import Table
 from quorate.families.windows.readers.group_keys import AUTOMATIC, REQUIRED_SECONDARIES
@@ -110,13 +110,16 @@ def _owned_by(resource: Table, members: Sequence[str], nodes: Sequence[str]) -> 
     return resource if left == nodes else {**resource, "possible_owners": left}
 
 
-def check_required_secondaries(cluster: Cluster) -> None:
-    """Raise `RefusedKeyError` if it is unknown which replicas count towards the setting."""
+def check_group_options(cluster: Cluster) -> None:
+    """Raise `RefusedKeyError` for an option that does not fit the group's replicas."""
     for index, group in enumerate(cluster.groups):
         modes = [replica.commit for replica in group.known_replicas]
         if group.required_secondaries and (not modes or None in modes):
             reason = "this setting needs the commit mode of every replica; list them in replicas"
             raise RefusedKeyError(("groups", index, REQUIRED_SECONDARIES), reason)
+        if group.is_basic and len(modes) > MOST_BASIC_REPLICAS:
+            reason = "a basic group has at most two replicas; remove the others, or this key"
+            raise RefusedKeyError(("groups", index, "basic"), reason)
 
 
 def mode_notes(cluster: Cluster, document: Table, origin: Origin) -> Iterator[Note]:

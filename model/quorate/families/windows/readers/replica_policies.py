@@ -4,9 +4,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from quorate.checker.notes import Note, NoteKind, Sql
+from quorate.errors import Place
 from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster, Group, ResourceKind
-from quorate.families.windows.config.groups import MOST_BASIC_REPLICAS, Replication
+from quorate.families.windows.config.groups import Replication
 from quorate.families.windows.config.recovery_sites import manual_sites
 from quorate.families.windows.config.replicas import (
     alter_statement,
@@ -33,7 +34,8 @@ def policy_notes(cluster: Cluster, origin: Origin) -> Iterator[Note]:
             )
             place, about = origin.place(("groups", index, "replicas")), (group.name,)
             yield Note(NoteKind.WARNING, place, text, id="too-many-synchronous", about=about)
-        yield from _option_notes(index, group, origin)
+        if group.db_failover is False and group.automatic_failover_set[1:]:
+            yield _no_database_failover(group, origin.place(("groups", index, "db_failover")))
         if not group.has_replicas or primary_instance(cluster.groups, group):
             continue
         name, about, owners = quoted(group.name), (group.name,), cluster.can_run(group)
@@ -61,23 +63,14 @@ def policy_notes(cluster: Cluster, origin: Origin) -> Iterator[Note]:
             yield Note(NoteKind.WARNING, place, text, id="replica-failback", about=about)
 
 
-def _option_notes(index: int, group: Group, origin: Origin) -> Iterator[Note]:
-    name, about = quoted(group.name), (group.name,)
-    if group.is_basic and (count := len(group.known_replicas)) > MOST_BASIC_REPLICAS:
-        text = (
-            f"{name} has {count} replicas, but a basic availability group has at most "
-            f"{MOST_BASIC_REPLICAS}; remove the others, or use Enterprise Edition"
-        )
-        place = origin.place(("groups", index, "basic"))
-        yield Note(NoteKind.WARNING, place, text, id="basic-group", about=about)
-    if group.db_failover is False and group.automatic_failover_set[1:]:
-        text = (
-            f"{name} does not fail over when one of its databases fails, as after the loss of a "
-            "log disk, because DB_FAILOVER is OFF; from SQL Server 2016 on, set it to ON"
-        )
-        place = origin.place(("groups", index, "db_failover"))
-        sql = _on_primary(group, [alter_statement(group.name, "SET (DB_FAILOVER = ON)")])
-        yield Note(NoteKind.WARNING, place, text, id="no-database-failover", about=about, sql=sql)
+def _no_database_failover(group: Group, place: Place) -> Note:
+    text = (
+        f"{quoted(group.name)} does not fail over when one of its databases fails, as after the "
+        "loss of a log disk, because DB_FAILOVER is OFF; from SQL Server 2016 on, set it to ON"
+    )
+    sql = _on_primary(group, [alter_statement(group.name, "SET (DB_FAILOVER = ON)")])
+    about = (group.name,)
+    return Note(NoteKind.WARNING, place, text, id="no-database-failover", about=about, sql=sql)
 
 
 def _on_primary(group: Group, statements: Iterable[str]) -> Sql:
@@ -97,25 +90,11 @@ def certain_defects(read: Imported) -> Iterator[Note]:
             r.instance and r.host in read.cluster.node_names for r in group.replicas[:1]
         )
         if is_hidden and is_standalone and group.promises.crash:
-            yield from _defects(index, group, read.origin)
-            yield from _partners_without_address(read, index)
+            yield from _defects(read, index)
 
 
-def _partners_without_address(read: Imported, index: int) -> Iterator[Note]:
-    group = read.cluster.groups[index]
-    subnets = {address.subnet for address in group.of_kind(ResourceKind.ADDRESS)}
-    partners = (node for node in read.cluster.nodes if node.name in group.automatic_failover_set)
-    outside = [node.name for node in partners if node.subnets and subnets.isdisjoint(node.subnets)]
-    if outside and subnets and None not in subnets:
-        text = (
-            f"the listener of {quoted(group.name)} cannot come online on {first_few(outside)}, "
-            "because it has no IP address there; add one in that subnet"
-        )
-        place, about = read.origin.place(("groups", index)), (group.name,)
-        yield Note(NoteKind.WARNING, place, text, id="no-takeover", about=about)
-
-
-def _defects(index: int, group: Group, origin: Origin) -> Iterator[Note]:
+def _defects(read: Imported, index: int) -> Iterator[Note]:
+    group, origin = read.cluster.groups[index], read.origin
     name, path, about = quoted(group.name), ("groups", index), (group.name,)
     primary, *secondaries = group.replicas
     synchronous = [r for r in secondaries if r.commit is primary.commit is Replication.SYNCHRONOUS]
@@ -146,3 +125,12 @@ def _defects(index: int, group: Group, origin: Origin) -> Iterator[Note]:
         )
         place = origin.place((*path, REQUIRED_SECONDARIES))
         yield Note(NoteKind.WARNING, place, text, id="no-spare-secondary", about=about, sql=sql)
+    subnets = {address.subnet for address in group.of_kind(ResourceKind.ADDRESS)}
+    partners = (node for node in read.cluster.nodes if node.name in group.automatic_failover_set)
+    outside = [node.name for node in partners if node.subnets and subnets.isdisjoint(node.subnets)]
+    if outside and subnets and None not in subnets:
+        text = (
+            f"the listener of {name} cannot come online on {first_few(outside)}, because it has no "
+            "IP address there; add one in that subnet"
+        )
+        yield Note(NoteKind.WARNING, origin.place(path), text, id="no-takeover", about=about)

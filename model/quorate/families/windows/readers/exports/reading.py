@@ -67,9 +67,9 @@ from quorate.families.windows.readers.sql_server.definitions import Definitions
 from quorate.families.windows.readers.sql_server.query import query_rows, read_queries, without_rows
 from quorate.families.windows.readers.sql_server.roles import add_roles, lists_replicas
 from quorate.families.windows.readers.sql_server.script import (
-    is_server_script,
     is_fix,
     is_group_script,
+    is_setup_script,
     read_scripts,
 )
 from quorate.families.windows.readers.supplement import NO_SUPPLEMENT, Supplement
@@ -266,7 +266,7 @@ def groups_in(
     The notes are about the other text in the files.
     """
     definitions = Definitions()
-    scripts = [file for file in files if is_group_script(*file) or is_server_script(*file)]
+    scripts = [file for file in files if is_setup_script(*file)]
     queries = [file for file in files if file not in scripts]
     contents = [content_of(text, path) for path, text in queries]
     fixes = [file for file in scripts if is_fix(*file)]

@@ -24,7 +24,7 @@ from quorate.families.windows.readers.folder import EXPORT_SUFFIXES, is_backup
 from quorate.families.windows.readers.imported import Imported
 from quorate.families.windows.readers.sql_server.query import query_rows
 from quorate.families.windows.readers.sql_server.roles import lists_replicas
-from quorate.families.windows.readers.sql_server.script import is_server_script, is_group_script
+from quorate.families.windows.readers.sql_server.script import is_group_script, is_setup_script
 from quorate.families.windows.readers.supplement import Supplement
 from quorate.families.windows.readers.unmodelled import NO_CLUSTER
 from quorate.text import written
@@ -47,7 +47,7 @@ def group_files(paths: Iterable[Path]) -> list[Path]:
     files = [path for path in sorted(candidates) if os.path.isfile(path) and not is_backup(path)]
     of_groups = [path for path in files if is_about_groups(shown(path), _head(path))]
     others = (path for path in files if path not in of_groups and path.suffix.lower() == ".sql")
-    return of_groups and [*of_groups, *(p for p in others if is_server_script(p.name, _head(p)))]
+    return of_groups and [*of_groups, *(p for p in others if is_setup_script(p.name, _head(p)))]
 
 
 def unused_files(

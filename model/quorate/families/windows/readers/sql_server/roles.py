@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from ipaddress import ip_network
 from pathlib import PurePath
 
@@ -69,19 +70,15 @@ def add_roles(
         ]
 
 
+@dataclass(frozen=True)
 class _Role:
     """Writes one group into the draft, or else leaves a note in the `definitions`."""
 
-    def __init__(
-        self,
-        group: Definition,
-        definitions: Definitions,
-        export: Export,
-        supplement: Supplement,
-        draft: Draft,
-    ) -> None:
-        self._group, self._definitions, self._export = group, definitions, export
-        self._supplement, self._draft = supplement, draft
+    _group: Definition
+    _definitions: Definitions
+    _export: Export
+    _supplement: Supplement
+    _draft: Draft
 
     def add(self) -> None:
         note_health(self._group.replicas.values(), self._export, self._draft)
@@ -103,7 +100,7 @@ class _Role:
             row = self._new_row()
             self._write_replicas(hosts, row)
             self._write_resources(hosts, row)
-        elif not _has_group_resource(matches[0].values):
+        elif not any(map(_is_group_resource, matches[0].values["resources"])):
             self._doubt("the role of that name has no resource of its type; export the types too")
         elif _SHOWN_BY_EXPORTS.isdisjoint(matches[0].values):
             self._write_replicas(hosts, matches[0])
@@ -398,7 +395,3 @@ def _overlap(first: str | None, second: str | None) -> bool:
 
 def _is_group_resource(resource: Table) -> bool:
     return canonical(resource.get("kind", "")) == AVAILABILITY_GROUP
-
-
-def _has_group_resource(row: Table) -> bool:
-    return any(map(_is_group_resource, row["resources"]))

@@ -70,9 +70,10 @@ def is_group_script(source: str, text: str) -> bool:
     return is_plain and bool(re.search(r"(?im)^[ \t]*+create\s++availability\s++group\b", text))
 
 
-def is_server_script(source: str, text: str) -> bool:
-    """Whether a text is T-SQL that sets up endpoints, or joins databases to a group."""
-    return PurePath(source).suffix.lower() == ".sql" and bool(_OF_SERVER.search(text))
+def is_setup_script(source: str, text: str) -> bool:
+    """Whether a text is T-SQL that sets up groups, their endpoints or their databases."""
+    is_sql = PurePath(source).suffix.lower() == ".sql"
+    return bool(is_sql and _OF_SERVER.search(text)) or is_group_script(source, text)
 
 
 def is_fix(source: str, text: str) -> bool:
@@ -215,13 +216,10 @@ class _Application:
         group = Definition(name, Place(self._source, self._statement.line), is_script=True)
         group.created_on, group.options["db_failover"] = self._statement.server, (0, group.place)
         options = tokens.items() if tokens.take("WITH") else []
-        for option in options:
-            if option.take("CLUSTER_TYPE"):
-                if (cluster_type := option.value()) in {"EXTERNAL", "NONE"}:
-                    definitions.is_of_other_cluster(name, self._place(option), cluster_type)
-                    return
-                if cluster_type != "WSFC":
-                    raise option.unclear()
+        for option in (option for option in options if option.take("CLUSTER_TYPE")):
+            if (cluster_type := option.value("WSFC", "EXTERNAL", "NONE")) != "WSFC":
+                definitions.is_of_other_cluster(name, self._place(option), cluster_type)
+                return
         self._require_certain()
         if key in definitions.groups or key in definitions.notes:
             raise self._unclear(f"line {self._statement.line} creates it a second time")
@@ -319,9 +317,7 @@ class _Application:
                 option.end()
                 group.options["basic_features"] = 1, place
             elif word == "DB_FAILOVER":
-                if (value := option.value()) not in {"ON", "OFF"}:
-                    raise option.unclear()
-                group.options["db_failover"] = int(value == "ON"), place
+                group.options["db_failover"] = int(option.value("ON", "OFF") == "ON"), place
             elif word.lower() in OPTIONS:
                 group.options[word.lower()] = option.number(word, OPTIONS[word.lower()]), place
             elif word == "FAILURE_CONDITION_LEVEL":
@@ -359,17 +355,15 @@ class _Application:
         line = options[0].line if options else self._tokens.line
         for option in options:
             word = option.next().word
+            place = self._place(option, word)
             if word in _MODES:
                 column, allowed = _MODES[word]
-                values[canonical(column)] = option.value()
-                places[canonical(column)] = self._place(option, word)
-                if values[canonical(column)] not in allowed:
-                    raise option.unclear()
+                values[canonical(column)], places[canonical(column)] = option.value(*allowed), place
             elif word == "SESSION_TIMEOUT":
                 values[canonical(SESSION)] = option.number(word, SESSION_TIMEOUTS)
-                places[canonical(SESSION)] = self._place(option, word)
+                places[canonical(SESSION)] = place
             elif word == "ENDPOINT_URL":
-                values[URL], places[URL] = _endpoint_url(option), self._place(option, word)
+                values[URL], places[URL] = _endpoint_url(option), place
             elif word == "BACKUP_PRIORITY":
                 option.number(word, range(101))
             elif word == "SECONDARY_ROLE" and group.is_basic and option.has_any("ALL", "READ_ONLY"):

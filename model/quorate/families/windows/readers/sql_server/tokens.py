@@ -78,11 +78,13 @@ class Tokens:
         self.next()
         return [Tokens(item, self.line) for item in items if item]
 
-    def value(self) -> str:
-        """Take the rest of an option, as in `= MANUAL`."""
+    def value(self, *allowed: str) -> str:
+        """Take the rest of an option, as in `= MANUAL`. By default, any value is allowed."""
         self.expect("=")
         value = self.name().upper()
         self.end()
+        if allowed and value not in allowed:
+            raise self.unclear()
         return value
 
     def number(self, option: str, allowed: range) -> int:
