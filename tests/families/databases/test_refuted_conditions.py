@@ -41,12 +41,18 @@ def test_a_figure_of_redis_is_a_whole_number(load, line, is_healthy):
 
 
 @pytest.mark.parametrize(
-    ("allowlist", "is_excluded"), [("127.0.0.1", True), ("0.0.0.0/0", False), ("db1", False)]
+    ("allowlist", "is_excluded"),
+    [
+        ("[127.0.0.1]", True),
+        ("[127.0.0.1]\n  allowlist_include_members: true", True),
+        ("[0.0.0.0/0]", False),
+        ("[db1]", False),
+    ],
 )
 def test_failsafe_mode_needs_the_members_in_the_allowlist(load, allowlist, is_excluded):
     files = added(EXAMPLE, "failsafe_mode: true", "show-config.yml")
     files = {
-        name: text.replace("restapi:\n", f"restapi:\n  allowlist: [{allowlist}]\n")
+        name: text.replace("restapi:\n", f"restapi:\n  allowlist: {allowlist}\n")
         for name, text in files.items()
     }
     assert ("doubtful-setting" in notes(load(files))) == is_excluded

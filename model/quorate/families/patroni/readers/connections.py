@@ -390,12 +390,11 @@ def _check_rest_api(reading: Reading, server: Server, client: Server, dynamic: D
         reading.condition(SURVIVAL, "the members accept each other's REST API certificates")
     if not dynamic.failsafe_mode:
         return
-    allowlist, has_members = api["allowlist"], api["allowlist_include_members"].data
-    answers = {includes(entry.text, client.setup.process.addresses) for entry in allowlist.items}
-    if answers == {False} and client.setup.process.addresses and not has_members:
+    allowlist, addresses = api["allowlist"], client.setup.process.addresses
+    if addresses and {includes(entry.text, addresses) for entry in allowlist.items} == {False}:
         reason = "restapi.allowlist omits a member, so failsafe mode may not work; add every member"
         reading.possible_flaw(allowlist.place, reason)
-    elif allowlist.data or has_members:
+    elif allowlist.data or api["allowlist_include_members"].data:
         what = "restapi.allowlist itself admits every member, as failsafe mode needs"
         reading.condition(SURVIVAL, what)
     if wanted := _login(api):
