@@ -746,7 +746,7 @@ NOTES = {
         "Start the endpoint, or correct the URL.",
     ),
     "replica-not-joined": NoteType(
-        "The scripts set up a replica, but omit its `JOIN`, its endpoint or a `SET HADR`.",
+        "The scripts set up a replica, but not its `JOIN`, its endpoint or a database.",
         Undecided(_FAILOVER, "each replica is connected, and its databases have joined the group"),
         "Add the missing statement, after a `:Connect` to that replica.",
     ),

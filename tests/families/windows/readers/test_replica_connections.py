@@ -94,6 +94,9 @@ JOINED = script() + on("SQL2")
 PLAIN = "ALL, ENCRYPTION = DISABLED"
 SAME_ADDRESS = re.sub(r"(-StaticAddress) \S+", r"\1 192.0.2.30", BUILD)
 SEEDED = with_option(JOINED, "SEEDING_MODE = AUTOMATIC")
+TWO_DATABASES = JOINED.replace("[Orders]", "Orders, Stock")
+LOG_AFTER_RECOVERY = restored("SQL2", "STATS") + restored("SQL2").replace("DATABASE", "LOG")
+LISTENING = script() + ONE_ADDRESS
 FIXABLE = {
     "no join": (script(TRIO) + on("SQL3"), "replica-not-joined", 4),
     "join on a stranger": (script() + on("SQL3"), "replica-not-joined", 4),
@@ -107,14 +110,27 @@ FIXABLE = {
     "other port": (FIRST + endpoint("SQL2", port=5023) + JOINED, "replica-cut-off", 10),
     "restored only": (JOINED + restored("SQL2"), "replica-not-joined", 10),
     "two restored": (
-        JOINED + restored("SQL2") + restored("SQL2", database="Stock"),
+        TWO_DATABASES + restored("SQL2") + restored("SQL2", database="Stock"),
         "replica-not-joined",
         10,
+    ),
+    "forgotten database": (TWO_DATABASES + database_join("SQL2"), "replica-not-joined", 4),
+    "added database": (
+        JOINED + database_join("SQL2") + on("SQL1", "ADD DATABASE Stock"),
+        "replica-not-joined",
+        4,
+    ),
+    "joined too early": (script() + database_join("SQL2") + on("SQL2"), "replica-not-joined", 7),
+    "only the database joins": (script() + database_join("SQL2"), "replica-not-joined", 4),
+    "only another group joins": (
+        script() + JOINED.replace("Shop", "Stock"),
+        "replica-not-joined",
+        4,
     ),
     "database joined elsewhere": (
         script(TRIO) + on("SQL2") + on("SQL3") + database_join("SQL3"),
         "replica-not-joined",
-        14,
+        4,
     ),
     "no grant": (SEEDED, "no-seeding-grant", 4),
     "misplaced grant": (SEEDED + on("SQL1", "GRANT CREATE ANY DATABASE"), "no-seeding-grant", 4),
@@ -143,6 +159,8 @@ def test_a_mistake_is_found_at_its_line_and_its_fix_removes_it(text, note_id, li
         ({"endpoints.sql": FIRST + SECOND, "group.sql": script(), "a.sql": on("SQL2")}, True),
         ({"group.sql": script()}, False),
         ({"group.sql": script() + restored("SQL2")}, False),
+        ({"group.sql": JOINED, "a.sql": endpoint("localhost")}, False),
+        ({"group.sql": JOINED, "a.sql": restored("localhost", "RECOVERY")}, False),
         ({"group.sql": restored("SQL2") + JOINED + database_join("SQL2")}, False),
         ({"group.sql": JOINED + restored("SQL2"), "a.sql": database_join("SQL2")}, False),
         ({"group.sql": restored("SQL1", "RECOVERY") + JOINED + database_join("SQL2")}, False),
@@ -183,6 +201,10 @@ def test_a_sound_script_has_a_condition_only_for_what_it_omits(files, is_complet
             {"group.sql": JOINED, "a.sql": f"{SECOND}ALTER DATABASE a SET HADR OFF"},
             "group-not-read",
         ),
+        ({"group.sql": JOINED, "a.sql": restored("SQL2", "RECOVERY")}, "replica-not-joined"),
+        ({"group.sql": JOINED + LOG_AFTER_RECOVERY + database_join("SQL2")}, "replica-not-joined"),
+        ({"group.sql": JOINED, "a.sql": endpoint("localhost", port=5023)}, "replica-not-joined"),
+        ({"a.sql": LISTENING, "b.sql": LISTENING.replace("Shop", "Stock")}, "group-not-read"),
         ({"rows.csv": query(endpoint_url="TCP://SQL1:5022")}, "replica-cut-off"),
         ({"rows.csv": query(db_failover=0)}, "no-database-failover"),
         ({"rows.csv": query(db_failover="False"), "group.sql": JOINED}, "no-database-failover"),

@@ -19,7 +19,7 @@ from quorate.families.windows.readers.sql_server.definitions import (
     Definition,
     computer_of,
 )
-from quorate.families.windows.readers.sql_server.servers import Endpoint, Servers
+from quorate.families.windows.readers.sql_server.servers import Database, Endpoint, Servers
 from quorate.text import enumerated, written
 
 _SYNCHRONIZED = ("synchronization_state_desc", "synchronization_health_desc")
@@ -37,6 +37,8 @@ class _Flaw(NamedTuple):
 
 @dataclass(frozen=True)
 class Connections:
+    """The checks of one `group`, whose resources are in the cluster's `role`."""
+
     group: Definition
     servers: Servers
     role: str
@@ -49,7 +51,8 @@ class Connections:
                 *self._unless_shown(_SYNCHRONIZED, replica, self._database_flaws(replica)),
             ]
             if flaws:
-                yield self._note_of(flaws[0], replica)
+                sql = tuple(statement for flaw in flaws for statement in flaw.sql)
+                yield self._note_of(flaws[0]._replace(sql=sql), replica)
         if self.group.is_script:
             yield from self._omissions()
             yield from self._missing_grants()
@@ -83,34 +86,41 @@ class Connections:
         return note(id="replica-cut-off") if flaw.is_certain else note(id="replica-not-joined")
 
     def _connection_flaws(self, replica: ExportedReplica) -> Iterator[_Flaw]:
-        group, every_endpoint = self.group, self.servers.endpoints
-        endpoints = [e for e in every_endpoint if group.may_be_on(e.server, replica.key)]
+        group = self.group
+        endpoints = [e for e in self.servers.endpoints if group.may_be_on(e.server, replica.key)]
         for endpoint in endpoints:
             # Without a :Connect, the endpoint is blamed once, on the primary.
             if group.replicas_at(endpoint.server) or replica.key == self.primary.key:
                 yield from self._endpoint_flaws(endpoint)
         yield from self._url_flaws(replica, endpoints)
         joins = group.joins_of(replica.key)
-        if group.joins and not joins and replica.key != group.creator:
-            why = "the scripts have a JOIN, but none for this replica; join it"
+        is_scripted = group.joins or group.place.source in self.servers.scripts_with_join
+        if (is_scripted or self._joined_copies()) and not joins and replica.key != group.creator:
+            why = "the scripts set up secondaries, but have no JOIN for this one; join it"
             join = (replica.server, alter_statement(group.name, "JOIN"))
             yield _Flaw(replica.record.place(), why, (join,))
-        sources = {endpoint.place.source for endpoint in every_endpoint}
+        sources = {endpoint.place.source for endpoint in self.servers.endpoints}
         if not endpoints and any(join.source in sources for join in joins):
             why = "its script sets up an endpoint only on other servers; create one on it too"
             yield _Flaw(joins[0], why)
 
     def _endpoint_flaws(self, endpoint: Endpoint) -> Iterator[_Flaw]:
         state, place = endpoint.options.get("STATE"), endpoint.place
+        port = endpoint.options.get("LISTENER_PORT", "")
+        ports = {_url(row).rpartition(":")[2] for row in self.group.replicas.values()}
+        is_unplaced = not self.group.replicas_at(endpoint.server)
         encryptions = {e.options.get("ENCRYPTION", "REQUIRED") for e in self.servers.endpoints}
         if state == "DROPPED" or endpoint.options.get("ROLE") == "WITNESS":
             why = "this endpoint is dropped or is only a witness; create one with ROLE = ALL"
             yield _Flaw(place, why, is_certain=True)
         elif state in {"STOPPED", "DISABLED"}:
             start = (endpoint.server, f"ALTER ENDPOINT {bracketed(endpoint.name)} STATE = STARTED;")
-            yield _Flaw(place, "this endpoint is not started; start it", (start,), is_certain=True)
+            why = "this endpoint is not started; start it on the server that creates it"
+            yield _Flaw(place, why, (start,), is_certain=True)
         elif endpoint.options.get("ENCRYPTION") == "DISABLED" and "REQUIRED" in encryptions:
             yield _Flaw(place, "this endpoint disables encryption that another requires; enable it")
+        elif is_unplaced and port.isdecimal() and port not in ports and "" not in ports:
+            yield _Flaw(place, f"no ENDPOINT_URL has the port {port}; correct either of them")
 
     def _url_flaws(self, replica: ExportedReplica, own: Iterable[Endpoint]) -> Iterator[_Flaw]:
         """A URL may have an address or an alias, so only another replica's name is wrong."""
@@ -132,24 +142,38 @@ class Connections:
         fix = (self.primary.server, replica_statement(group.name, replica.server, option))
         yield _Flaw(replica.record.place(URL), f"{why}; correct the URL", (fix,), is_certain=True)
 
+    def _joined_copies(self) -> list[Database]:
+        copies = self.servers.databases.values()
+        return [copy for copy in copies if copy.group == self.group.name.casefold()]
+
     def _database_flaws(self, replica: ExportedReplica) -> Iterator[_Flaw]:
         """Unless it is seeded automatically, each database joins the group on each secondary."""
-        group, copies = self.group, self.servers.databases.values()
-        if replica.key == group.creator or not group.joins_of(replica.key):
+        group, joins = self.group, self.group.joins_of(replica.key)
+        if replica.key == group.creator or not (joins or self._joined_copies()):
             return
-        own = [copy for copy in copies if group.may_be_on(copy.server, replica.key)]
-        for copy in (copy for copy in own if copy.group and copy.is_recovered):
-            yield _Flaw(copy.place, "a recovered database cannot join; restore it WITH NORECOVERY")
-        expected = [copy for copy in own if not copy.is_recovered]
-        if replica.record.values.get(SEEDING) != "AUTOMATIC":
-            expected += (copy for copy in copies if copy.group == group.name.casefold())
-        joined = {copy.name.casefold() for copy in own if copy.group}
-        if missing := [copy for copy in expected if copy.name.casefold() not in joined]:
-            names = [*dict.fromkeys(copy.name for copy in missing)]
-            join = f"SET HADR AVAILABILITY GROUP = {bracketed(group.name)};"
-            sql = tuple((replica.server, f"ALTER DATABASE {bracketed(n)} {join}") for n in names)
-            why = f"no script joins its copy of {first_few(names)} to the group; add SET HADR"
-            yield _Flaw(missing[0].place, why, sql)
+        is_expected = replica.record.values.get(SEEDING) != "AUTOMATIC" and self._joined_copies()
+        copies = self.servers.databases.values()
+        # Without a :Connect, a plain restore may be meant for the primary.
+        own = [
+            copy
+            for copy in copies
+            if group.may_be_on(copy.server, replica.key)
+            and (group.replicas_at(copy.server) or copy.group or not copy.recovery)
+        ]
+        for name in group.databases:
+            named = [copy for copy in own if copy.name == name.casefold()]
+            joined = [copy.place for copy in named if copy.group == group.name.casefold()]
+            has_joined = any(_follows(place, join) for place in joined for join in joins)
+            if recovery := next((copy.recovery for copy in named if copy.recovery), None):
+                yield _Flaw(recovery, "a recovered database cannot join; add WITH NORECOVERY")
+            elif (named or is_expected) and not has_joined:
+                why = (
+                    f"its copy of {quoted(name)} does not join the group; restore it WITH "
+                    "NORECOVERY, and run SET HADR after the JOIN"
+                )
+                action = f"SET HADR AVAILABILITY GROUP = {bracketed(group.name)}"
+                fix = (replica.server, f"ALTER DATABASE {bracketed(name)} {action};")
+                yield _Flaw(named[0].place if named else replica.record.place(), why, (fix,))
 
     def _omissions(self) -> Iterator[Note]:
         """A script may leave the secondaries' side to an operator or to another tool."""
@@ -186,6 +210,11 @@ class Connections:
             grant = alter_statement(group.name, "GRANT CREATE ANY DATABASE")
             place, sql = lacking[0].record.place(SEEDING), tuple((r.server, grant) for r in lacking)
             yield Note(NoteKind.WARNING, place, text, id="no-seeding-grant", about=about, sql=sql)
+
+
+def _follows(later: Place, earlier: Place) -> bool:
+    """The order of two scripts is not always known, so either may run first."""
+    return later.source != earlier.source or (later.line or 0) >= (earlier.line or 0)
 
 
 def _url(replica: Record) -> str:

@@ -57,6 +57,7 @@ class Definition:
     primaries: list[str] = field(default_factory=list)
     options: dict[str, tuple[int, Place]] = field(default_factory=dict)
     listeners: dict[str, Listener] = field(default_factory=dict)
+    databases: list[str] = field(default_factory=list)
     created_on: str = ""
     joins: dict[str, Place] = field(default_factory=dict)
     grants: set[str] = field(default_factory=set)

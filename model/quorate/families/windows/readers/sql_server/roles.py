@@ -113,11 +113,14 @@ class _Role:
             self._complete_listener(hosts, matches[0])
 
     def _taken_addresses(self) -> set[str]:
-        """The listener's addresses that belong to the cluster itself, or to a node."""
+        """The listener's addresses that belong to the cluster, a node or another listener."""
         export, role = self._export, self._group.name.casefold()
         others = (r for r in export.resources if not r.name.casefold().startswith(f"{role}_"))
         used = {str(resource.parameters.get("address")) for resource in others}
         used.update(*(node.addresses for node in export.nodes))
+        groups = (g for g in self._definitions.groups.values() if g is not self._group)
+        listeners = (listener for group in groups for listener in group.listeners.values())
+        used.update(a for other in listeners for a, subnet in other.subnets.items() if subnet)
         return {a for listener in self._group.listeners.values() for a in listener.subnets} & used
 
     def _owner(self, hosts: Mapping[str, ExportedReplica]) -> str | None:

@@ -55,7 +55,9 @@ _MODES = {
     "SEEDING_MODE": (SEEDING, {"AUTOMATIC", "MANUAL"}),
 }
 _STATEMENT = r"(?:create|alter|drop)\s++availability\s++group\b"
-_OF_SERVER = re.compile(r"(?i)\b(?:(?:create|alter|drop)\s++endpoint|set\s++hadr)\b")
+_OF_SERVER = re.compile(
+    r"(?i)\b(?:(?:create|alter|drop)\s++endpoint|set\s++hadr|restore\s++(?:database|log))\b"
+)
 _POWERSHELL = rf"{CLUSTER_WORDS}|\w-Cluster"
 
 
@@ -181,14 +183,21 @@ class _Application:
             if not statement.doubt:
                 self._require_secondary(group, "JOIN")
             group.joins[statement.server] = self._place(tokens)
+            self._definitions.servers.scripts_with_join.add(self._source)
             if not (group.primaries or group.unjoined[1:]):
                 group.primaries = group.unjoined
         elif tokens.take("GRANT"):
             group.grants.add(statement.server)
         elif tokens.take("DENY"):
             group.grants.discard(statement.server)
-        elif not statement.doubt:
-            self._require_primary(group)
+        else:
+            named = [token.text for token in statement.tokens[6:7]]
+            if tokens.take("ADD DATABASE"):
+                group.databases += named
+            elif tokens.take("REMOVE DATABASE"):
+                group.databases = [name for name in group.databases if name not in named]
+            if not statement.doubt:
+                self._require_primary(group)
 
     def _require_primary(self, group: Definition) -> None:
         """The role is judged later, because an export may show that the primary has moved."""
@@ -226,9 +235,9 @@ class _Application:
         self._set_options(group, [option for option in options if option])
         tokens.take("FOR")
         if tokens.take("DATABASE"):
-            tokens.name()
+            group.databases.append(tokens.name())
             while tokens.take(","):
-                tokens.name()
+                group.databases.append(tokens.name())
                 if group.is_basic:
                     raise refused(tokens.line, "a basic group has only one database")
         tokens.expect("REPLICA ON")

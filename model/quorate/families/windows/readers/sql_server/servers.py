@@ -27,19 +27,24 @@ class Endpoint:
 
 @dataclass
 class Database:
-    """A copy of a database, with the case-folded name of the `group` that it joins, if any."""
+    """A copy of a database on the `server` of a :Connect. The `place` is its join or restore.
+
+    The names of the database and of the `group` that it joins, if any, are case-folded.
+    """
 
     server: str
     name: str
     place: Place
     group: str = ""
-    is_recovered: bool = False
+    recovery: Place | None = None
+    """The restore that has brought the copy online, after which it cannot join."""
 
 
 @dataclass
 class Servers:
     endpoints: list[Endpoint] = field(default_factory=list)
     databases: dict[tuple[str, str], Database] = field(default_factory=dict)
+    scripts_with_join: set[str] = field(default_factory=set)
 
     def apply(self, statement: Statement, source: str) -> None:
         verb, kind, name, *rest = statement.tokens
@@ -49,12 +54,14 @@ class Servers:
             self._set_up(Endpoint(server, name.text, place), verb, words)
             return
         # Without a :Connect, each script may run on another server.
-        key = server.casefold() or source, name.text.casefold()
-        database = self.databases.setdefault(key, Database(server, name.text, place))
-        if verb.word == "RESTORE":
-            database.place, database.is_recovered = place, "NORECOVERY" not in words
-        else:
-            database.group = rest[5].text.casefold()  # SET HADR AVAILABILITY GROUP = name
+        copy = Database(server, name.text.casefold(), place)
+        copy = self.databases.setdefault((server.casefold() or source, copy.name), copy)
+        if verb.word == "ALTER":
+            copy.place, copy.group = place, rest[5].text.casefold()  # SET HADR ... GROUP = name
+        elif "NORECOVERY" not in words:
+            copy.recovery = place
+        elif kind.word == "DATABASE":
+            copy.recovery = None
 
     def _set_up(self, named: Endpoint, verb: Token, words: Sequence[str]) -> None:
         key = named.server.casefold(), named.name.casefold()
