@@ -10,7 +10,6 @@ import shutil
 import sys
 import tempfile
 import time
-from collections import Counter
 from pathlib import Path
 from statistics import median
 from typing import Any
@@ -40,7 +39,7 @@ def seconds_to_open(browser: Browser, page: Path) -> float:
 
 
 def longest_scroll_task(browser: Browser, page: Path) -> float:
-    """Scrolls to the end, and returns the longest task of the painting thread, in CPU ms."""
+    """Scrolls to the end, and returns the longest task of the page's main thread in CPU ms."""
     events, ended = list[dict[str, Any]](), list[object]()
     with browser.new_page(viewport={"width": 1200, "height": 1000}) as tab:
         tab.goto(page.resolve().as_uri())
@@ -56,9 +55,9 @@ def longest_scroll_task(browser: Browser, page: Path) -> float:
         tracing.send("Tracing.end")
         while not ended:
             tab.wait_for_timeout(50)
-    threads = Counter((event["pid"], event["tid"]) for event in events if event["name"] == "Paint")
-    [(own, _)] = threads.most_common(1)
-    tasks = [e for e in events if (e["pid"], e["tid"]) == own and e["name"].endswith("RunTask")]
+    named = (event for event in events if event["name"] == "thread_name")
+    main_threads = {(e["pid"], e["tid"]) for e in named if e["args"]["name"] == "CrRendererMain"}
+    tasks = [event for event in events if (event["pid"], event["tid"]) in main_threads]
     return float(max(task.get("tdur", 0) for task in tasks)) / 1000
 
 
