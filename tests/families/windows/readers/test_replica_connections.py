@@ -205,6 +205,7 @@ def test_a_sound_script_has_a_condition_only_for_what_it_omits(files, is_complet
         ({"group.sql": JOINED + LOG_AFTER_RECOVERY + database_join("SQL2")}, "replica-not-joined"),
         ({"group.sql": JOINED, "a.sql": endpoint("localhost", port=5023)}, "replica-not-joined"),
         ({"a.sql": LISTENING, "b.sql": LISTENING.replace("Shop", "Stock")}, "group-not-read"),
+        ({"group.sql": JOINED, "a.sql": "EXEC('ALTER DATABASE a SET HADR OFF')"}, "group-not-read"),
         ({"rows.csv": query(endpoint_url="TCP://SQL1:5022")}, "replica-cut-off"),
         ({"rows.csv": query(db_failover=0)}, "no-database-failover"),
         ({"rows.csv": query(db_failover="False"), "group.sql": JOINED}, "no-database-failover"),

@@ -12,6 +12,7 @@ _COMMAND = re.compile(r"\s*(:[a-z]+|:?!!)\s*(.*)", re.IGNORECASE)
 _VARIABLE = re.compile(r"\$\(([\w-]+)\)")
 _ABOUT_GROUP = re.compile(
     r"(?i)(?:\b(?:create|alter|drop)|^)\s+availability\s+group|\b(?:failover|availability)_mode\b"
+    r"|\bset\s+hadr\b(?!\s+(?:availability|resume))"
 )
 _STARTS = """
     ALTER BACKUP BEGIN BREAK CHECKPOINT COMMIT CONTINUE CREATE DBCC DECLARE DELETE DENY DROP ELSE
