@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from quorate.analysis.discovery.loading import load
+from quorate.inputs.loading import load
 
 READY = [{"type": "Ready", "status": "True"}]
 

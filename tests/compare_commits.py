@@ -20,7 +20,7 @@ from pathlib import Path
 from unittest.mock import patch
 
 import quorate
-from quorate.analysis.inputs import read_inputs
+from quorate.analysis.check import read_inputs  # It is here in every commit that is compared.
 from quorate.checker.claim import Expectation
 from quorate.checker.qualifiers import why_unproved
 from quorate.checker.selection import Selection
@@ -117,6 +117,7 @@ def outlook(reading):
         "exit code 2": reading.inputs.unreadable,
         "defect": any(loaded.defects for loaded in reading.inputs.loaded),
         "unknown": any(map(why_unproved, limits)),
+        "not covered": any(gap.stops_check for gap in reading.inputs.gaps),
         "may pass": True,
     }
     yield "outlook", next(result for result, applies in results.items() if applies)
@@ -136,6 +137,8 @@ def notes(reading):
     for loaded in reading.inputs.loaded:
         for note in loaded.notes:
             yield f"note {note.id}", f"{note.kind.value}: {note.place}: {note.text}"
+    for gap in reading.inputs.gaps:
+        yield "not checked", f"{gap.path}: {gap.why}"
 
 
 def qualifiers(reading):

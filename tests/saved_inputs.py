@@ -15,11 +15,10 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis import inputs
-from quorate.analysis.discovery import loading
 from quorate.checker.deciding import solve
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.windows import readers
+from quorate.inputs import arguments as naming, loading
 
 ROOT = Path(__file__).resolve().parents[1]
 SAVED = ROOT / "build" / "compare" / "inputs"
@@ -84,10 +83,8 @@ def save(paths, supplement, test):
 # The readers are wrapped on import, before any test module imports them by name.
 RECORDER = Recorder()
 for module, function in (
-    (inputs, "read_inputs"),
-    (inputs, "load"),
-    (loading, "load"),
-    (loading, "load_all"),
+    (loading, "read_inputs"),
+    (naming, "read_as_one"),
     (readers, "read_cluster"),
 ):
     RECORDER.watch(module, function)

@@ -53,7 +53,9 @@ def test_example_of_the_docs_runs(example, tmp_path, monkeypatch):
 def test_every_name_exists_and_is_documented():
     of_specs = {*vars(language), "Network", "at", "choose", "enabled", "local", "refines"}
     of_specs |= {"Crashes", "History"}
-    for name in set(quorate.__all__) - {"QuorateError", "__version__", *of_specs}:
+    exported = re.findall(r" as (\w+)", Path(quorate.__file__).read_text("utf-8"))
+    assert "check" in exported
+    for name in set(exported) - {"QuorateError", "__version__", *of_specs}:
         assert callable(getattr(quorate, name))
         assert re.search(rf"`{name}\(|quorate\.{name}\b", PAGE)
     assert issubclass(quorate.InputError, quorate.QuorateError)

@@ -28,6 +28,7 @@ LAYERS = [
     {"checker"},
     {"report"},
     {"families"},
+    {"inputs"},
     {"analysis"},
     {"cli", "pytest_plugin"},
     {"__main__"},
@@ -169,11 +170,12 @@ def test_a_trusted_check_imports_only_trusted_modules(check):
 @pytest.mark.parametrize(
     ("package", "forbidden"),
     [
-        ("quorate.analysis", WINDOWS),
-        ("quorate.analysis.discovery", "quorate.analysis.changes"),
-        ("quorate.cli", WINDOWS),
+        *(
+            (f"quorate.{package}", f"quorate.families.{family}")
+            for package in ("inputs", "analysis", "cli", "pytest_plugin")
+            for family in BUILT_IN
+        ),
         ("quorate.families.kit", "quorate.families.deployment"),
-        ("quorate.pytest_plugin", WINDOWS),
         ("quorate.engines", "quorate.system.transforms.transform"),
         ("quorate.engines", "quorate.system.transforms.reduction"),
         (f"{WINDOWS}.membership", f"{WINDOWS}.groups"),
@@ -210,9 +212,8 @@ def test_help_does_not_load_z3():
 @pytest.mark.slow
 def test_check_does_not_load_the_other_commands():
     modules = modules_after("from quorate.cli import main; main(['check', '--help'])")
-    names = ("", ".check", ".inputs", ".present_state", ".discovery", ".discovery.loading")
-    loaded = {f"quorate.analysis{name}" for name in names}
-    assert within("quorate.analysis", modules) == loaded
+    assert within("quorate.analysis", modules) == {"quorate.analysis", "quorate.analysis.check"}
+    assert not within("quorate.families", modules)
 
 
 @pytest.mark.slow

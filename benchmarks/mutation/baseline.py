@@ -12,6 +12,11 @@ from benchmarks.mutation.limits import QUERY_SECONDS
 from benchmarks.mutation.mutants import Mutant, Part, label_of, mutants
 from benchmarks.mutation.targets import Target, targets
 from benchmarks.mutation.vocabulary import vocabulary
+from proofs.windows.model_claims.claimed_step import claimed_step
+from proofs.windows.model_claims.membership_votes import (
+    versions_are_ordered,
+    votes_are_settled,
+)
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.clock import Clock
@@ -21,13 +26,8 @@ from quorate.evidence.obligation import Discharged
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.membership import Membership
-from quorate.families.windows.membership.claims.claimed_cluster import claimed_step
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.state import MembershipState
-from quorate.families.windows.model_claims.membership_votes import (
-    versions_are_ordered,
-    votes_are_settled,
-)
 from quorate.system import Formula, Lemma, Property, Proved, Refuted, System, Trace, expanded
 from quorate.system.counting.sets import empty, some
 from quorate.system.counting.unary import marks_of

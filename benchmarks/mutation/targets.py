@@ -5,6 +5,11 @@ from dataclasses import dataclass, replace
 from functools import cache
 
 from benchmarks.mutation.small_clusters import REFUTED, for_groups, for_membership
+from proofs.windows.model_claims.catalogue import (
+    claims_about_limits,
+    claims_about_steps_of_groups,
+    claims_about_steps_of_partitions,
+)
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.model import Scenario
 from quorate.families.windows.claims import claims_about
@@ -12,11 +17,6 @@ from quorate.families.windows.config import Cluster, Requirements
 from quorate.families.windows.groups import GroupsScenario
 from quorate.families.windows.groups.claims.catalogue import noticed_at_once
 from quorate.families.windows.membership import MembershipScenario
-from quorate.families.windows.model_claims.catalogue import (
-    claims_about_limits,
-    claims_about_steps_of_groups,
-    claims_about_steps_of_partitions,
-)
 
 MODELS: dict[str, type] = {"membership": MembershipScenario, "groups": GroupsScenario}
 """The models that are broken, with their names in the score, and the scenario of their

@@ -15,7 +15,7 @@ import quorate
 sys.path.insert(0, str(Path(__file__).parent))
 
 # quorate imports its names lazily, and autodoc sees only the names that are already loaded.
-for exported in quorate.__all__:
+for exported in dir(quorate):
     getattr(quorate, exported)
 
 project = "quorate"

@@ -16,7 +16,7 @@ import re
 import warnings
 from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from fnmatch import fnmatch
 from functools import cached_property
 from pathlib import Path
@@ -25,11 +25,12 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from quorate.errors import InputError
+from quorate.files.folder import peek
 from quorate.text import inert
 
 if TYPE_CHECKING:
-    from quorate.analysis.discovery.survey import Survey
     from quorate.checker.family import Loaded
+    from quorate.inputs.survey import Survey
     from quorate.report.findings import Report
 
 SUFFIXES = {".toml", ".json"}
@@ -40,8 +41,8 @@ _IN_FOLDERS = {".toml", ".zip", ".yaml", ".yml", ".crm", ".ini"}
 _PROJECT_FILE = "quorate.toml"
 _MOST_LEVELS = 4
 
-_DEFINITIONS = re.compile(rb"^\s*class \S+\s*\(|^CLAIMS\b|quorate", re.MULTILINE)
-_TESTS = re.compile(rb"^((async )?def test|class Test\w*:|class .*TestCase)", re.MULTILINE)
+_DEFINITIONS = re.compile(r"^\s*class \S+\s*\(|^CLAIMS\b|quorate", re.MULTILINE)
+_TESTS = re.compile(r"^((async )?def test|class Test\w*:|class .*TestCase)", re.MULTILINE)
 
 _OVERVIEW = "quorate"
 """The test property that carries a cluster's report, also from a worker of pytest-xdist."""
@@ -119,7 +120,7 @@ class _Found:
         """Return the cluster in these arguments, with the settings file that is named after it."""
 
         def read() -> Loaded[Any]:
-            from quorate.analysis.inputs import read_one
+            from quorate.inputs.loading import read_one
 
             return read_one(paths)
 
@@ -181,7 +182,7 @@ class _Finder:
 
         A test module must not run twice, and the specs inside it are fixtures.
         """
-        source = path.read_bytes()
+        source = peek(path).skimmed
         if any(map(path.match, self.config.getini("python_files"))) and _TESTS.search(source):
             return False
         is_support = path.name in {"conftest.py", "setup.py", "__init__.py"}
@@ -209,20 +210,18 @@ class _Finder:
         files = [*filter(Path.is_file, self._named)]
         if not any(path.suffix in SUFFIXES or _looks_like_cluster(path) for path in files):
             return {}
-        from quorate.analysis.discovery.loading import arguments_by_cluster
+        from quorate.inputs.arguments import clusters_named
 
         try:
-            groups = [*arguments_by_cluster(self._named, None, None)]
+            named = clusters_named(self._named)
         except InputError as error:
             raise pytest.Collector.CollectError(_one_line(str(error))) from None
         clusters: dict[Path, _Found] = {}
-        for config, read in groups:
-            paths = config.path, *config.others
-            first = next(filter(Path.is_file, (*paths, config.supplement or config.path)), None)
+        for config in (one.files for one in named):
+            paths = [*config.paths, *filter(None, [config.supplement])]
+            first = next(filter(Path.is_file, paths), None)
             if first and (config.others or first.suffix in SUFFIXES or _is_cluster(first)):
-                found = _Found.named(first, *paths)
-                found = replace(found, read=read) if config.supplement else found
-                clusters |= dict.fromkeys(filter(None, (*paths, config.supplement)), found)
+                clusters |= dict.fromkeys(paths, _Found.named(first, *paths))
         return clusters
 
     def _named_folder(self, path: Path) -> Path | None:
@@ -246,13 +245,7 @@ class _Finder:
 
     def _clusters_in(self, folder: Path) -> dict[Path, _Found]:
         """Map each file that was asked for to its cluster, as `check FOLDER` finds them."""
-        from quorate.analysis.discovery.survey import Survey
-
-        try:
-            survey = Survey.of([folder])
-        except InputError as error:
-            raise pytest.Collector.CollectError(_one_line(str(error))) from None
-        assert survey
+        survey = _survey(folder)
         if folder in self._named:
             _remember_gaps(self.config, survey)
         owners = {}
@@ -264,15 +257,25 @@ class _Finder:
                 if is_file and (self.matches(path) or self._is_in_asked_folder(path)):
                     owners[path] = cluster
         firsts = {cluster: path for path, cluster in reversed(owners.items())}
-        return {path: _Found(firsts[one], one.path, one.read) for path, one in owners.items()}
+        return {path: _Found(firsts[one], one.path, one.require) for path, one in owners.items()}
 
 
 _FINDER = pytest.StashKey[_Finder]()
 _GAPS = pytest.StashKey[list[str]]()
 
 
+def _survey(folder: Path, *, run_specs: bool = False) -> Survey:
+    from quorate.inputs.survey import find_clusters
+
+    try:
+        [survey] = find_clusters([folder], run_specs=run_specs)
+    except InputError as error:
+        raise pytest.Collector.CollectError(_one_line(str(error))) from None
+    return survey
+
+
 def _is_project(file: Path) -> bool:
-    from quorate.analysis.discovery.loading import project_file_for
+    from quorate.inputs.paths import project_file_for
 
     return project_file_for(file) == file
 
@@ -281,9 +284,9 @@ def _is_cluster(path: Path) -> bool:
     """Whether a family recognises a file, or else `check` can read it."""
     if not _looks_like_cluster(path):
         return False
-    from quorate.analysis.discovery.loading import load
     from quorate.checker.family import head_of
     from quorate.checker.installed import families
+    from quorate.inputs.loading import load
 
     *others, default = families().values()
     with suppress(InputError):
@@ -306,17 +309,11 @@ class ProjectFile(pytest.File):
         self.run_specs = run_specs
 
     def collect(self) -> Iterator[pytest.Collector]:
-        from quorate.analysis.discovery.project import Project
-        from quorate.analysis.discovery.survey import Survey
-
-        try:
-            survey = Survey.of_project(Project.read(self.path), run_specs=self.run_specs)
-        except InputError as error:
-            raise self.CollectError(_one_line(str(error))) from None
+        survey = _survey(self.path.parent, run_specs=self.run_specs)
         _remember_gaps(self.config, survey)
         for one in survey.with_doubts().clusters:
             name = _one_line(one.entry.name if one.entry else "")
-            found, nodeid = _Found(one.path, one.path, one.read), f"{self.nodeid}::{name}"
+            found, nodeid = _Found(one.path, one.path, one.require), f"{self.nodeid}::{name}"
             yield ClusterFile.from_parent(
                 self, path=self.path, name=name, nodeid=nodeid, found=found
             )
@@ -358,7 +355,7 @@ class ClusterFile(pytest.File):
         """
         if self.path.suffix != ".py" or not self.session.isinitpath(self.path):
             return False
-        uses_quorate = b"quorate" in self.path.read_bytes()
+        uses_quorate = "quorate" in peek(self.path).skimmed
         try:
             scope = vars(pytest.Module.from_parent(self, path=self.path).obj)
         except Exception:  # pytest reports the error, but quorate can explain a mistake in a spec.

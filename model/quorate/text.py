@@ -220,3 +220,8 @@ def not_allowed(mutant: str | None) -> str:
     """A sentence about a step that is possible only because that rule is broken."""
     here = but_here(mutant)
     return f"The rules do not allow this{here}." if here else "This is against the rules."
+
+
+def printable(text: str) -> str:
+    """The text on one line, with invisible characters escaped."""
+    return "".join(sign if sign.isprintable() else repr(sign)[1:-1] for sign in text)

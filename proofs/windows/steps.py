@@ -7,15 +7,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.claim import Claim, named
-from quorate.families.windows import groups, membership
-from quorate.families.windows.config import Cluster, Fault, Requirements
-from quorate.families.windows.membership.claims.survival import survivability
-from quorate.families.windows.model_claims.catalogue import (
+from model_claims.catalogue import (
     claims_about_limits,
     claims_about_steps_of_groups,
     claims_about_steps_of_partitions,
 )
+
+from quorate.checker.claim import Claim, named
+from quorate.families.windows import groups, membership
+from quorate.families.windows.config import Cluster, Fault, Requirements
+from quorate.families.windows.membership.claims.survival import survivability
 from quorate.families.windows.readers import read_cluster
 
 M, G = membership.Mutant, groups.Mutant

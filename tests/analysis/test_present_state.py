@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.inputs import read_inputs
+from quorate.inputs.loading import read_inputs
 from tests.cli.running import quorate
 from tests.families import health_outputs
 from tests.families.edited import Input, example, file

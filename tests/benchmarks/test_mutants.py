@@ -3,8 +3,7 @@ has its own description."""
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from benchmarks.mutation.conjuncts import conjuncts
 from benchmarks.mutation.mutants import Dropped, mutants

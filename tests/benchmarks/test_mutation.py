@@ -30,8 +30,16 @@ from quorate.families.windows.config import (
     Window,
 )
 from quorate.families.windows.groups import ActionLabel
-from quorate.system import Action, ActionKind, Bits, Formula, Proved, System, Variable
-from quorate.system import ActionLabel as AnyLabel
+from quorate.system import (
+    Action,
+    ActionKind,
+    ActionLabel as AnyLabel,
+    Bits,
+    Formula,
+    Proved,
+    System,
+    Variable,
+)
 from tests.corpus.cases import VOTERS, cluster
 from tests.corpus.toys import counter
 from tests.sweeping import one_in

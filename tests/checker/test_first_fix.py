@@ -9,7 +9,6 @@ from click.testing import CliRunner
 import quorate
 from benchmarks.clusters import two_sites_file
 from benchmarks.databases import sentinel_files, written
-from quorate.analysis.inputs import read_one
 from quorate.checker import advice
 from quorate.checker.budget import NO_WORK
 from quorate.checker.comparison import by_title
@@ -18,6 +17,7 @@ from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
 from quorate.checker.selection import Selection
 from quorate.cli import main
+from quorate.inputs.loading import read_one
 from tests.sweeping import more
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]

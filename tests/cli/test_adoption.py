@@ -14,12 +14,12 @@ import yaml
 from benchmarks.databases import written
 from benchmarks.pods import etcd_manifest
 from benchmarks.repositories import corosync_conf, etcd_compose
-from quorate.analysis.inputs import read_inputs
+from quorate.inputs.loading import read_inputs
 from tests.analysis.changes.test_existing_repositories import RELEASE
 from tests.analysis.changes.test_gate import commit, git, make
-from tests.analysis.discovery.test_project_file import OPERATOR, ROOT, TWO_CRASHES
-from tests.analysis.discovery.test_repositories import add
 from tests.cli.running import posix_only, quorate, refused
+from tests.inputs.test_project_file import OPERATOR, ROOT, TWO_CRASHES
+from tests.inputs.test_repositories import add
 
 pytestmark = [pytest.mark.slow, posix_only, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
@@ -255,5 +255,5 @@ def test_each_folder_has_its_own_sarif_category():
 def test_the_root_is_never_declared_unchecked():
     adopt({"README.md": "", "etcd.conf": "ETCD_NAME=x\n", "e.sh": "etcdctl member add x\n"})
     project = tomllib.loads(Path("quorate.toml").read_text())
-    assert project["allow_unlisted"] is False
+    assert "allow_unlisted" not in project
     assert "." not in [entry["path"] for entry in project["unchecked"]]

@@ -12,10 +12,10 @@ import pytest
 
 from quorate.analysis import audit as auditing
 from quorate.analysis.audit import AuditStore
-from quorate.analysis.discovery.loading import load
 from quorate.checker.family import ConfigFile
 from quorate.checker.parallel.run import run
 from quorate.errors import Ended
+from quorate.inputs.loading import load
 from quorate.report.formats.schema import results_schema
 from tests.cli.running import quorate, refused
 

@@ -13,8 +13,8 @@ from quorate.analysis.changes.revision import Revision
 from quorate.analysis.designs import tabulated
 from quorate.checker.progress import Progress
 from quorate.report.text.table import fitted_columns
-from tests.analysis.discovery.test_repositories import EXAMPLES
 from tests.cli.running import quorate
+from tests.inputs.test_repositories import EXAMPLES
 from tests.report.html.test_page_in_a_browser import browser
 from tests.sweeping import more
 

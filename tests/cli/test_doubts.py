@@ -13,7 +13,7 @@ from tests.sweeping import more
 pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 
 PROOFS = Path(__file__).parents[2] / "proofs"
-UNREAD = "the unread .with.toml file does not apply to this cluster"
+UNREAD = "the unread settings file does not apply to this cluster"
 
 
 @pytest.fixture
@@ -67,9 +67,10 @@ def test_the_user_chooses_among_several_settings_files(folder):
 @pytest.mark.slow
 def test_every_command_states_a_condition(folder):
     (folder / "settings.toml").write_text("[survives]\ncrash = 2\n")
+    assert quorate("check", folder).returncode == 3
+    (folder / "lab.with.toml").write_text('[[accept]]\nnote = "unused-supplement"\nreason = "a"\n')
     verdicts = {result.title: result.verdict for result in api.check(folder).results}
     assert verdicts["survives-crash(1)"] == "proved on condition"
-    assert verdicts["no-split-brain"] == "proved"
     for command in (["check"], ["review", "-o", folder / "out"], ["availability"], ["advise"]):
         assert UNREAD in quorate(*command, folder).stdout, command
     assert UNREAD in crash(folder).assumptions

@@ -229,7 +229,7 @@ def test_an_internal_error_is_one_sentence_with_its_place() -> None:
     )
     assert run.returncode == 2
     said = sentence(run.stderr)
-    assert said.startswith("this is a bug in quorate, please report it: RuntimeError: unheard of")
+    assert f"{SMALL}: this is a bug in quorate, please report it: RuntimeError: unheard of" in said
 
 
 @pytest.mark.spawn

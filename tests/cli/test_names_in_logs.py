@@ -8,8 +8,7 @@ import tomllib
 import xml.etree.ElementTree as ET
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.cli.streams import filtered_output
 from quorate.drawing.dot import dot_source

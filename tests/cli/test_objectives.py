@@ -11,13 +11,13 @@ import quorate as api
 from benchmarks.databases import written
 from quorate.analysis.changes.regressions import regressions
 from quorate.analysis.changes.revision import Revision
-from quorate.analysis.inputs import read_one
 from quorate.checker.objectives import Estimate
 from quorate.checker.progress import Progress
 from quorate.checker.results import Mark
-from tests.analysis.discovery.test_repositories import EXAMPLES
+from quorate.inputs.loading import read_one
 from tests.cli.running import quorate
 from tests.cli.test_designs import DEMO
+from tests.inputs.test_repositories import EXAMPLES
 from tests.sweeping import more
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]

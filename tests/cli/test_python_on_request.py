@@ -76,7 +76,8 @@ CHANGED = ("check", "--changed", "corosync.conf", "tools/cleanup.py", "tools/lam
 @pytest.mark.usefixtures("asked_once", "without_fixes")
 @pytest.mark.parametrize("options", [(), ("--with", "sites.toml")])
 def test_changed_files_are_not_run_and_their_cluster_is_checked(folder, options):
-    (folder / "sites.toml").write_text("survives.crash = 1\n", encoding="utf-8")
+    if options:
+        (folder / "sites.toml").write_text("survives.crash = 1\n", encoding="utf-8")
     run = quorate(*CHANGED, *options)
     assert (run.returncode, ran()) == (0, set()), run.stdout + run.stderr
     assert "no split brain" in run.stdout

@@ -7,8 +7,11 @@ import sys
 
 import pytest
 
-from quorate.cli.watch import stamped, wait_for_change
-from tests.cli.running import posix_only, quorate
+from quorate.cli.watch import wait_for_change
+from quorate.files.folder import SourceFolder, stamp_of
+from quorate.inputs.loading import read_inputs
+from tests.cli.running import CLUSTERS, posix_only, quorate
+from tests.inputs.test_repositories import add
 
 CLUSTER = """\
 name = "Three"
@@ -19,41 +22,63 @@ survives.crash = {crash}
 """
 
 
-def test_a_file_is_read_when_it_is_there_and_whole(tmp_path):
-    """An editor may remove the file, write half of it under another name, rename that, and write
-    the rest."""
-    file, draft = tmp_path / "c.toml", tmp_path / "draft"
-    file.write_text("old")
-    before = stamped([file])
+def pauses_until_change(monkeypatch, path, *events, outputs=()):
+    """Read a cluster, let one event happen in each pause, and return the number of pauses."""
+    folder = SourceFolder(stamps={path: stamp_of(path)})
+    with folder.in_use():
+        read_inputs([path])
+    pauses = []
 
-    def save():
-        draft.write_text("ha")
-        os.replace(draft, file)
+    def sleep(seconds):
+        assert len(pauses) < len(events) + 3, "the change was not seen"
+        pauses.append(seconds)
+        if len(pauses) <= len(events):
+            events[len(pauses) - 1]()
 
-    happens = [
-        lambda: None,
+    monkeypatch.setattr("time.sleep", sleep)
+    wait_for_change(folder, [path], outputs)
+    return len(pauses)
+
+
+def test_a_file_is_read_when_it_is_there_and_whole(tmp_path, monkeypatch):
+    """An editor may remove the file, put half of it in its place, and then write the rest."""
+    file = tmp_path / "c.toml"
+    file.write_text(CLUSTER.format(crash=1))
+    events = [
         file.unlink,
         lambda: None,
-        save,
-        lambda: file.write_text("half, whole"),
+        lambda: file.write_text("a"),
+        lambda: file.write_text("ab"),
     ]
-
-    def sleep(_):
-        if happens:
-            happens.pop(0)()
-
-    wait_for_change([file], before, sleep)
-    assert happens == []
-    assert file.read_text() == "half, whole"
+    assert pauses_until_change(monkeypatch, file, *events) == len(events) + 1
 
 
-def test_what_is_saved_while_it_is_checked_is_checked_again(tmp_path):
-    (tmp_path / "export").mkdir()
-    before = stamped([tmp_path / "export"])
-    (tmp_path / "export" / "nodes.txt").write_text("new")
-    slept = []
-    wait_for_change([tmp_path / "export"], before, slept.append)
-    assert len(slept) == 1
+@pytest.mark.parametrize(
+    ("example", "edited"),
+    [
+        ("patroni-synchronous", "patroni-synchronous/db1/patroni.yml"),
+        ("patroni-synchronous", "patroni-synchronous/db2/new.txt"),
+        ("proxmox-ceph", "proxmox-ceph/ha/resources.cfg"),
+        ("corosync-three-nodes.conf", "corosync-three-nodes.with.toml"),
+    ],
+)
+def test_a_change_to_any_file_of_a_cluster_is_seen(tmp_path, monkeypatch, example, edited):
+    path = add(example, tmp_path / example)
+    assert pauses_until_change(monkeypatch, path, lambda: (tmp_path / edited).write_text("#")) == 2
+
+
+def test_a_change_to_a_module_of_a_spec_is_seen(tmp_path, monkeypatch):
+    module, spec = tmp_path / "watched_rules.py", tmp_path / "spec.py"
+    module.write_text((CLUSTERS.parent / "specs" / "two_phase.py").read_text("utf-8"), "utf-8")
+    spec.write_text("import watched_rules\n\nclass Own(watched_rules.TwoPhase):\n    pass\n")
+    assert pauses_until_change(monkeypatch, spec, lambda: module.write_text("")) == 2
+
+
+def test_an_output_in_the_folder_does_not_start_another_check(tmp_path, monkeypatch):
+    path = add("etcd-three-zones", tmp_path / "etcd")
+    (report := path / "report.txt").write_text("old")
+    events = [lambda: report.write_text("newer"), lambda: None, (path / "nodes.txt").unlink]
+    assert pauses_until_change(monkeypatch, path, *events, outputs=[report]) == len(events) + 1
 
 
 @pytest.mark.slow

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from string import ascii_uppercase
 from typing import Any
 
+from proofs.windows.model_claims import fault_limits as limit_properties
 from quorate.families.windows.config import (
     QUORUM_RULES,
     Cluster,
@@ -29,7 +30,6 @@ from quorate.families.windows.membership.claims import (
 )
 from quorate.families.windows.membership.model import Membership
 from quorate.families.windows.membership.mutants import Mutant
-from quorate.families.windows.model_claims import fault_limits as limit_properties
 from quorate.system import Always, EachStep, System
 from quorate.system.transforms.reduction import reduced
 

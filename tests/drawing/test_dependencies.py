@@ -3,8 +3,7 @@
 from itertools import combinations, pairwise
 
 import pytest
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given, settings, strategies as st
 
 from quorate.drawing.dependencies import Arrow, Snapshot, graph, story
 from quorate.drawing.figure import Body

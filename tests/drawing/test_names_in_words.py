@@ -1,8 +1,7 @@
 """Names and lists of names in sentences."""
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.families.windows.names import OrderedNames
 from quorate.text import LONGEST, distinct_forms

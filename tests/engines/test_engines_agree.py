@@ -5,8 +5,7 @@ from unittest.mock import patch
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.engines import bmc, induction, system_search, unrolling
 from quorate.evidence.replay import replay

@@ -8,8 +8,7 @@ from pathlib import Path
 
 import pytest
 import z3
-from hypothesis import HealthCheck, assume, given
-from hypothesis import strategies as st
+from hypothesis import HealthCheck, assume, given, strategies as st
 
 from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.strategies import decide

@@ -6,8 +6,7 @@ from random import Random
 from unittest.mock import patch
 
 import pytest
-from hypothesis import given, note, reject
-from hypothesis import strategies as st
+from hypothesis import given, note, reject, strategies as st
 
 from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind

@@ -7,8 +7,7 @@ import textwrap
 from random import Random
 
 import pytest
-from hypothesis import given, note, reject
-from hypothesis import strategies as st
+from hypothesis import given, note, reject, strategies as st
 
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search import blocks, layout, search, trees

@@ -41,8 +41,7 @@ from quorate.system import (
 )
 from quorate.system.counting.votes import Votes
 from tests.corpus.cases import DISK, SAFETY, SHARE, cluster, run
-from tests.corpus.toys import action as step
-from tests.corpus.toys import both_three, counter, equal, mutated, not_at, number
+from tests.corpus.toys import action as step, both_three, counter, equal, mutated, not_at, number
 from tests.evidence.forging import certify, obligations, wrong
 
 

@@ -5,8 +5,7 @@ from functools import cache
 
 import pytest
 import z3
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given, settings, strategies as st
 
 from quorate.engines import bmc
 from quorate.errors import EvidenceError

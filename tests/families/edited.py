@@ -8,7 +8,7 @@ from pathlib import Path
 
 import quorate
 from benchmarks.databases import written
-from quorate.checker.files import exported_text
+from quorate.files.source import EXPORT, SourceFile
 
 TESTS = Path(__file__).parents[1]
 FAMILIES = Path(quorate.__file__).parent / "families"
@@ -77,4 +77,4 @@ def _read(source):
 
 
 def _text(path):
-    return exported_text(path.read_bytes(), path.name).replace("\r\n", "\n")
+    return SourceFile.of(Path(path.name), path.read_bytes()).text(EXPORT)

@@ -7,7 +7,6 @@ import pytest
 import yaml
 
 import quorate
-from quorate.analysis.inputs import read_inputs
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.corosync import settings as corosync
@@ -16,6 +15,7 @@ from quorate.families.kit.agreement import MemberSettings
 from quorate.families.pacemaker.readers import sbd
 from quorate.families.patroni import settings as patroni
 from quorate.families.sentinel import settings as sentinel
+from quorate.inputs.loading import read_inputs
 from tests.families.edited import Input, example, file
 
 pytestmark = pytest.mark.slow

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.discovery.loading import load_all
+from quorate.inputs.loading import read_inputs
 from tests.cli.running import in_a_process, quorate, refused
 
 ROOT = Path(__file__).parents[2]
@@ -32,7 +32,7 @@ def _broken(install):
     ],
 )
 def test_input_of_a_built_in_family_is_read_with_one_warning(caplog, pattern, family):
-    [loaded] = load_all(sorted(ROOT.glob(pattern)))
+    [loaded] = read_inputs(sorted(ROOT.glob(pattern))).loaded
     [warning] = caplog.messages
     assert loaded.family.name == family
     assert "the family 'other' cannot be loaded" in warning
@@ -40,7 +40,7 @@ def test_input_of_a_built_in_family_is_read_with_one_warning(caplog, pattern, fa
 
 def test_two_plugins_with_one_name_cause_a_warning(install, caplog):
     install("other = store:StoreFamily")
-    load_all([WINDOWS])
+    read_inputs([WINDOWS])
     assert "2 packages provide the family 'other'" in caplog.text
 
 

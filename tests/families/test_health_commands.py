@@ -6,9 +6,9 @@ import re
 import pytest
 
 import quorate
-from quorate.analysis.present_state import snapshot_of, with_state
 from quorate.families.kit.health.forms import FORMS
 from quorate.families.kit.health.recognition import form_of_command
+from quorate.inputs.present_state import snapshot_of, with_state
 from tests.families.edited import example
 from tests.families.health_outputs import (
     CEPH,

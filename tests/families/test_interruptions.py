@@ -16,10 +16,9 @@ from quorate.checker.selection import Selection
 from quorate.errors import InputError
 from quorate.families.corosync.config import UnmodelledOption
 from quorate.families.windows.interruptions import NO_FAULT_DOMAINS
-from tests.analysis.discovery.test_repositories import EXAMPLES
 from tests.families.corosync.editing import conf
-from tests.families.pacemaker.test_waits import DISK, HEADER, POWER
-from tests.families.pacemaker.test_waits import cluster as pacemaker
+from tests.families.pacemaker.test_waits import DISK, HEADER, POWER, cluster as pacemaker
+from tests.inputs.test_repositories import EXAMPLES
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 

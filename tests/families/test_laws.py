@@ -9,8 +9,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from hypothesis import Phase, assume, given, note, settings
-from hypothesis import strategies as st
+from hypothesis import Phase, assume, given, note, settings, strategies as st
 
 import quorate
 from quorate.analysis.changes.revision import Revision

@@ -1,8 +1,7 @@
 """A setting that only makes a cluster safer never worsens its result."""
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 import quorate
 from benchmarks.databases import patroni_files, sentinel_files, written

@@ -9,11 +9,9 @@ from math import inf
 from random import Random
 
 import pytest
-from hypothesis import Phase, given
-from hypothesis import strategies as st
+from hypothesis import Phase, given, strategies as st
 
 import quorate
-from quorate.analysis.inputs import read_inputs
 from quorate.checker.cross_check import cross_checked, objections
 from quorate.checker.deciding.solve import solve
 from quorate.checker.objectives import takeovers_of
@@ -21,6 +19,7 @@ from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.selection import Selection
 from quorate.families.kit.takeovers import with_simulated
+from quorate.inputs.loading import read_inputs
 from quorate.report.faults import answers_to, single_faults
 from quorate.system import Unknown
 from tests.compare_commits import ROOT, every_input

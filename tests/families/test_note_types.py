@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.inputs import read_cluster
 from quorate.checker.installed import families
 from quorate.checker.note_types import COMMON_NOTES, InConfig, NoEffect
 from quorate.checker.qualifiers import Effect
 from quorate.families.glossary.notes import tables
+from quorate.inputs.loading import read_cluster
 from tests.families.note_cases import CASES
 
 SOURCE = Path(quorate.__file__).parent

@@ -7,7 +7,7 @@ from textwrap import indent
 import pytest
 
 import quorate
-from quorate.analysis.discovery.loading import load_together
+from quorate.inputs.arguments import read_as_one
 from tests.cli.running import quorate as run
 from tests.families.databases.inputs import FIRST_FIX
 
@@ -71,7 +71,7 @@ def test_an_outcome_can_depend_on_the_initial_roles():
 
 
 def test_the_start_mentions_no_steps():
-    loaded = load_together([INCIDENTS / "missing-member"], None)
+    loaded = read_as_one([INCIDENTS / "missing-member"], None)
     assert loaded.family.what_if(loaded, [], now=False).next_failure.startswith("a crash of")
 
 

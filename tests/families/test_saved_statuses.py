@@ -4,7 +4,7 @@ import pytest
 
 import quorate
 from benchmarks.databases import written
-from quorate.analysis.inputs import read_inputs
+from quorate.inputs.loading import read_inputs
 from tests.families.health_outputs import (
     CONF,
     CRM,

@@ -11,12 +11,13 @@ import pytest
 
 import quorate as api
 from benchmarks.databases import written
-from quorate.analysis.discovery.search import Scan
 from quorate.analysis.examples import cluster_examples, files_of
-from quorate.analysis.inputs import read_changed, read_inputs
 from quorate.evidence.certificates.contents import Contents
 from quorate.families import BUILT_IN
 from quorate.families.kit.unread_text import MOST_LINES, lines_in, terms_of
+from quorate.inputs.changed import read_changed
+from quorate.inputs.loading import read_inputs
+from quorate.inputs.search import Scan
 from tests.cli.running import quorate
 
 PROJECT = '[[clusters]]\nname = "lab"\nfiles = ["lab"]\n'

@@ -26,8 +26,7 @@ from quorate.system.traces import from_line
 from tests.cli import running
 from tests.cli.test_reproduce_command import HOSTILE, PAIR, line_about, refutation
 from tests.families.corosync.test_late_messages import outcomes_of_joining
-from tests.oracles import daemons as oracle
-from tests.oracles import joining, retries
+from tests.oracles import daemons as oracle, joining, retries
 from tests.oracles.test_vqsim import HalfIsEnough
 
 ROOT = Path(__file__).parents[2]

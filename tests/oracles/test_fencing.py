@@ -12,8 +12,7 @@ from quorate.families.pacemaker.reproduction import daemons, playback
 from quorate.families.pacemaker.reproduction.stand_ins import Device, StandIns
 from tests.cli.test_reproduce_command import PAIR
 from tests.families.pacemaker.test_reproduction import DEVICE, THREE, TWO, line_about
-from tests.oracles import fencing as oracle
-from tests.oracles import retries
+from tests.oracles import fencing as oracle, retries
 from tests.oracles.test_daemons import assert_signal_leaves_nothing
 
 SEEDS = (0, 3, 4, 8, 12, 151)

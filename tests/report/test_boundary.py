@@ -6,7 +6,7 @@ import quorate
 from benchmarks.databases import written
 from benchmarks.repositories import corosync_conf
 from quorate.analysis.examples import cluster_examples, files_of
-from quorate.analysis.inputs import read_inputs
+from quorate.inputs.loading import read_inputs
 from quorate.report.boundary import OUT_OF_SCOPE, unread_files
 from quorate.report.text.summary import cluster_lines
 

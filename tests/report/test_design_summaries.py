@@ -11,8 +11,8 @@ from quorate.analysis.designs import tabulated
 from quorate.checker.results import Mark
 from quorate.report.design_cells import ABSENT, DATA_CELLS, NO_LOSS, OPERATOR, worst_wait
 from quorate.report.designs import TWO_CRASHES
-from tests.analysis.discovery.test_repositories import EXAMPLES
 from tests.families.test_laws import KINDS, drawn, law, unchecked
+from tests.inputs.test_repositories import EXAMPLES
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 

@@ -5,8 +5,7 @@ from random import Random
 from types import SimpleNamespace
 
 import pytest
-from hypothesis import given, note
-from hypothesis import strategies as st
+from hypothesis import given, note, strategies as st
 
 from quorate.errors import InputError
 from quorate.spec.instance import SpecInstance

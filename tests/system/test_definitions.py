@@ -4,8 +4,7 @@ from dataclasses import replace
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.system import Bits, Definition, Integer, Theorem, Variable, expanded
 from quorate.system.steps import after, may_take

@@ -5,8 +5,7 @@ from itertools import product
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.system import Bits, Definition, Integer, Variable
 from quorate.system.evaluate import evaluator

@@ -4,8 +4,7 @@ import importlib.util
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.system.smtlib import bare, quoted, read, script, term_text
 from quorate.system.terms import OPERATORS

@@ -12,22 +12,13 @@ from typing import Any
 import tomlkit
 
 from quorate.analysis.check import Show, check_inputs
-from quorate.analysis.discovery.footprint import companions_of
-from quorate.analysis.discovery.found import Found, database_of, settings_text
-from quorate.analysis.discovery.influence import affected_by, lines_for
-from quorate.analysis.discovery.loading import PROJECT_FILE
-from quorate.analysis.discovery.project import Entry, Omission, Project
-from quorate.analysis.discovery.search import Scan
-from quorate.analysis.discovery.survey import Survey, anchor_of, listed, unlisted
-from quorate.analysis.discovery.tree import git
-from quorate.analysis.discovery.unclaimed import MAY_CHANGE, MAY_CONTINUE
 from quorate.analysis.examples import gate_file, with_source
-from quorate.analysis.inputs import Inputs
 from quorate.analysis.schemas import write_with_schema
 from quorate.checker.family import Loaded
 from quorate.checker.notes import fingerprints_key
 from quorate.checker.results import Mark
 from quorate.errors import InputError, Place
+from quorate.families.deployment.footprint import companions_of
 from quorate.families.deployment.recognition import files_below, text_of
 from quorate.families.deployment.relevance import matters_as_a_whole
 from quorate.families.deployment.sources import source_of
@@ -35,15 +26,24 @@ from quorate.families.kit.databases.family import Database
 from quorate.families.kit.toml import MOST_IN_A_NAME
 from quorate.families.kit.unread_text import terms_of
 from quorate.files.writing import refuse_unwritable_folder
+from quorate.inputs.found import Found, database_of, settings_text
+from quorate.inputs.influence import affected_by, lines_for
+from quorate.inputs.listed import anchor_of, listed, unlisted
+from quorate.inputs.loading import Inputs
+from quorate.inputs.paths import PROJECT_FILE
+from quorate.inputs.project import Entry, Omission, Project
+from quorate.inputs.search import Scan
+from quorate.inputs.survey import Survey
+from quorate.inputs.tree import git
+from quorate.inputs.unclaimed import MAY_CHANGE, MAY_CONTINUE
+from quorate.inputs.untaken import skipped_clusters
 from quorate.report.coverage import Gap
 from quorate.report.reports import CheckReport
 from quorate.report.text.results import some
 
 _HEADING = """\
 # What quorate checks in this repository. Paths begin at this folder.
-
 # A new cluster stops the gate until it is under [[clusters]] or [[unchecked]].
-allow_unlisted = false
 """
 _WHY_BASELINE = {
     Mark.FAIL: "It fails today, so only a change for the worse is stopped.",
@@ -143,7 +143,7 @@ def _sorted_out(scan: Scan) -> tuple[list[Found], list[Gap]]:
         # Other files, such as templates and Helm releases, matter as a whole.
         gap = Gap(path, reasons[path], acts_on=targets if reasons[path] in _BY_LINE else ())
         gaps.append(survey.with_lines(gap) or gap)
-    return clusters, gaps
+    return clusters, [*gaps, *skipped_clusters(scan, clusters, None)]
 
 
 def _readings(found: Found, root: Path) -> Iterator[Sequence[Path]]:

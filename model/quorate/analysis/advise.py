@@ -1,14 +1,16 @@
 """Looks for the changes that repair a cluster."""
 
 from quorate.analysis.check import Show, ignore
-from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.fixes import find_advice
-from quorate.analysis.inputs import read_one
 from quorate.checker.advice import Advice
 from quorate.checker.parallel.run import Limits
 from quorate.checker.progress import Progress
+from quorate.files.folder import sharing_files
+from quorate.inputs.loading import read_one
+from quorate.inputs.paths import AnyPath
 
 
+@sharing_files()
 def advise(
     path: AnyPath,
     *others: AnyPath,

@@ -14,16 +14,12 @@ from typing import Any
 from urllib.parse import quote
 
 from quorate.analysis.check import Show, ignore, with_fix
-from quorate.analysis.discovery.found import Found
-from quorate.analysis.discovery.loading import PROJECT_FILE, AnyPath
-from quorate.analysis.discovery.survey import Survey
-from quorate.analysis.present_state import with_state
 from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.causes import replay_query
 from quorate.checker.cross_check import cross_checked
 from quorate.checker.deciding.solve import solve
 from quorate.checker.failures import Failed, attempted
-from quorate.checker.family import ConfigFile, Loaded
+from quorate.checker.family import Loaded
 from quorate.checker.installed import families
 from quorate.checker.model import Causes
 from quorate.checker.notes import Note
@@ -36,8 +32,13 @@ from quorate.checker.selection import Selection
 from quorate.checker.single_faults import fault_actions
 from quorate.errors import InputError, Place
 from quorate.families.deployment.compose.recognition import variants_among
+from quorate.files.folder import peek, sharing_files
 from quorate.files.outputs import AUDIT, AUDITED_PAGE, AUDITED_RESULT, PAGE, json_text
 from quorate.files.writing import refuse_foreign, refuse_unwritable_folder, write
+from quorate.inputs.found import Found
+from quorate.inputs.paths import PROJECT_FILE, AnyPath, normalised
+from quorate.inputs.present_state import with_state
+from quorate.inputs.survey import find_clusters
 from quorate.report.coverage import not_checked
 from quorate.report.design_cells import DATA_CELLS, longest_wait
 from quorate.report.findings import Report, conditions_sentence
@@ -58,6 +59,7 @@ type Key = Mapping[str, object]
 """What a stored result is valid for: the content of the files, the code and the options."""
 
 
+@sharing_files()
 def audit(
     folder: AnyPath, *, output: AnyPath, limits: Limits | None = None, progress: Show = ignore
 ) -> FleetAudit:
@@ -66,7 +68,7 @@ def audit(
     Results from an earlier audit in `output` are reused. Python files are never executed. Raises
     `InputError` if no cluster is found or a file cannot be written.
     """
-    root, target, limits = Path(folder), Path(output), limits or Limits()
+    root, target, limits = normalised(folder), Path(output), limits or Limits()
     today()  # A bad date is refused before any work is done.
     refuse_unwritable_folder(target)
     data, page = target / "audit.json", target / "index.html"
@@ -74,10 +76,11 @@ def audit(
     refuse_foreign(page, PAGE)
     if root.name == PROJECT_FILE and root.is_file():
         root = root.parent  # Unlike the other commands, an audit then still runs no Python.
-    survey = Survey.of([root], target) if root.is_dir() else None
-    if not (survey and survey.scan):
+    if not root.is_dir():
         what = "this is a file" if root.is_file() else "there is no such folder"
         raise InputError(f"{what}; specify a folder that contains cluster files", Place.of(root))
+    [survey] = find_clusters([root], output=target)
+    assert survey.scan
     doubted = survey.with_doubts().clusters
     files = [one for cluster in doubted for one in _with_variants(cluster.innermost)]
     if not files:
@@ -157,23 +160,14 @@ class AuditStore:
         data = {"of": key, "cluster": cluster.to_json()}
         write(page.with_suffix(".json"), json.dumps(data, indent=1) + "\n", AUDITED_RESULT)
 
-    def key(self, file: ConfigFile, loaded: Loaded[Any]) -> Key:
-        """The key for a cluster's stored result. Raises `OSError` if its files cannot be read."""
-        source = Path(loaded.source)
-        inside = file.inside or sorted(filter(Path.is_file, source.glob("*")))
-        supplement = [Path(loaded.supplement)] if loaded.supplement else []
-        # A reader may also use files in subfolders, which show in the configuration and its notes.
-        read = (
-            loaded.family.dump(loaded.config),
-            [note.text for note in loaded.notes],
-            loaded.is_baseline,
-        )
+    def key(self, loaded: Loaded[Any]) -> Key:
+        """The key for a cluster's stored result."""
+        # A file that no reader takes may still show in the notes.
+        notes = [note.text for note in loaded.notes]
+        read = loaded.family.dump(loaded.config), notes, loaded.is_baseline
         digest = hashlib.sha256(ascii(read).encode())
-        for path in filter(Path.is_file, (*inside, file.path, *file.others, *supplement)):
-            content = path.read_bytes()
-            name = str(path.relative_to(file.path)) if file.path in path.parents else path.name
-            digest.update(f"{name!r} {len(content)} ".encode("utf-8", "backslashreplace"))
-            digest.update(content)
+        for path in sorted(loaded.files_read):
+            digest.update(hashlib.sha256(peek(path).content).digest())
         return {"content": digest.hexdigest(), "quorate": self._code, "seconds": self.seconds}
 
     @cached_property
@@ -191,11 +185,10 @@ class AuditStore:
 
 @dataclass(frozen=True)
 class _Member:
-    """A cluster that has to be checked. `file` is its path in reports. `key` is None if the result
-    must not be kept."""
+    """A cluster that has to be checked. `file` is its path in reports."""
 
     file: str
-    key: Key | None
+    key: Key
     loaded: Loaded[Any]
     selection: Selection
 
@@ -214,15 +207,12 @@ def _read(
     def read() -> AuditedCluster | _Member | Failed:
         if isinstance(source.outcome, InputError):
             return Failed(str(source.outcome))
-        key = store.key(source.files, source.outcome)
+        key = store.key(source.outcome)
         if (known := store.of(file, key)) is not None:
             return known
-        loaded = source.read()
-        selection = Selection.of(loaded)
+        selection = Selection.of(source.outcome)
         selection.queries()
-        # The file may have changed between the two readings.
-        is_unchanged = store.key(source.files, loaded) == key
-        return _Member(file, key if is_unchanged else None, loaded, selection)
+        return _Member(file, key, source.outcome, selection)
 
     member = attempted(read)
     if isinstance(member, Failed):

@@ -2,10 +2,10 @@
 
 from typing import Any
 
-from quorate.analysis.discovery.loading import AnyPath
-from quorate.analysis.inputs import read_cluster
 from quorate.checker.family import Loaded
 from quorate.errors import InputError
+from quorate.inputs.loading import read_cluster
+from quorate.inputs.paths import AnyPath
 from quorate.report.text.availability import Availability, Estimator, VariationEstimator
 
 

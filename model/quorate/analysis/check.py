@@ -6,9 +6,6 @@ from os import PathLike
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.discovery.loading import AnyPath, optional_path
-from quorate.analysis.inputs import Inputs, StatusOnlyError, read_inputs
-from quorate.analysis.present_state import snapshot_of, with_snapshot, with_state
 from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
@@ -31,6 +28,10 @@ from quorate.checker.specs.solved_results import free_in
 from quorate.checker.status_only import STATUS_ONLY, status_only
 from quorate.checker.takeovers import Takeover
 from quorate.errors import InputError
+from quorate.files.folder import sharing_files
+from quorate.inputs.loading import Inputs, StatusOnlyError, read_inputs
+from quorate.inputs.paths import AnyPath, optional_path
+from quorate.inputs.present_state import snapshot_of, with_snapshot, with_state
 from quorate.report.files.diagram import DiagramFile, diagram_file
 from quorate.report.files.labels import Called, always, labels
 from quorate.report.files.output import ArtifactWriter
@@ -52,6 +53,7 @@ def ignore(_: object) -> None:
     """The callback that does nothing."""
 
 
+@sharing_files()
 def check(
     *paths: AnyPath | type[Spec],
     claims: Sequence[str] = (),

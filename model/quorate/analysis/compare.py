@@ -22,16 +22,16 @@ from quorate.analysis.changes.revision import Revision, renamings, verdicts_of
 from quorate.analysis.changes.unread_changes import is_unchanged, modelled, with_unread_changes
 from quorate.analysis.check import Show, ignore
 from quorate.analysis.designs import not_a_design, tabulated
-from quorate.analysis.discovery.found import Found
-from quorate.analysis.discovery.loading import PROJECT_FILE, AnyPath, project_file_for
-from quorate.analysis.discovery.survey import Survey
-from quorate.analysis.inputs import read_one, read_surveyed
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.family import ConfigFile, Loaded
+from quorate.checker.family import Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.progress import Progress
 from quorate.checker.results import Mark
 from quorate.errors import InputError, Place
+from quorate.files.folder import sharing_files
+from quorate.inputs.loading import Inputs, all_of, read_one
+from quorate.inputs.paths import PROJECT_FILE, AnyPath, normalised, project_file_for
+from quorate.inputs.survey import Survey, find_clusters
 from quorate.report.comparison import ClusterChange, CompareReport, Regression
 from quorate.report.excerpts import Vocabulary
 from quorate.workers.pool import keeping_workers
@@ -40,6 +40,7 @@ MOST_CHECKS = 8
 """The limit on the work of finding the lines that made one cluster worse."""
 
 
+@sharing_files()
 def compare(
     before: AnyPath,
     after: AnyPath,
@@ -59,14 +60,14 @@ def compare(
     """
     limits, counter = limits or Limits(), Progress(progress)
     revision = partial(Revision, limits=limits, progress=counter)
-    change = _surveyed(Path(before), Path(after), run_specs=run_specs)
+    change = _surveyed(normalised(before), normalised(after), run_specs=run_specs)
     if change.is_of_repository:
         if output is not None:
             raise not_a_design(before if change.base.is_repository else after)
         names, unreadable = (str(before), str(after)), change.unreadable_before
         report = CompareReport.of_repository([*_changes(change, revision)], names, unreadable)
     else:
-        base, head = read_surveyed((change.base, change.head))
+        base, head = all_of(partial(_only_cluster, side) for side in (change.base, change.head))
         sides = revision(base.loaded[0]), revision(head.loaded[0])
         has_table = all(side.layout.nodes for side in sides)
         if output is not None and not has_table:
@@ -78,6 +79,12 @@ def compare(
     return replace(report, gaps=change.all_gaps, coverage=[*change.findings()])
 
 
+def _only_cluster(survey: Survey) -> Inputs:
+    """If the search has no readable cluster, `check` still may, or else it has the best error."""
+    inputs = Inputs.of(survey)
+    return inputs if inputs.loaded else Inputs([read_one([survey.root])])
+
+
 def _sharing_workers(old: Loaded[Any], new: Loaded[Any]) -> AbstractContextManager[None]:
     """Two revisions share most proof obligations, but a kept worker would rerun a spec's file."""
     return nullcontext() if CLAIM_FILES in (old.family, new.family) else keeping_workers()
@@ -87,8 +94,8 @@ def _surveyed(before: Path, after: Path, *, run_specs: bool) -> CoverageChange:
     run_specs |= any(path.name == PROJECT_FILE and path.is_file() for path in (before, after))
 
     def survey(path: Path) -> Survey:
-        alone = Found("", ConfigFile(path), partial(read_one, [path]))
-        return (Survey.of([path], run_specs=run_specs) or Survey(path, [alone])).without_doubts()
+        [found] = find_clusters([path], run_specs=run_specs)
+        return found.without_doubts()
 
     head = survey(after)
     if not (head.project and head.root.is_dir() and before.is_dir()):

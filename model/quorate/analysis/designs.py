@@ -3,20 +3,22 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from quorate.analysis.changes.revision import Revision
 from quorate.analysis.check import Show, ignore
-from quorate.analysis.discovery.loading import AnyPath
-from quorate.analysis.inputs import read_each
 from quorate.checker.faults import SingleFault
 from quorate.checker.layout import Layout
 from quorate.checker.parallel.run import Limits
 from quorate.checker.progress import Progress
 from quorate.checker.query import QueryKind
 from quorate.errors import InputError
+from quorate.files.folder import sharing_files
 from quorate.files.outputs import PAGE
 from quorate.files.writing import refuse_unwritable_file, write
+from quorate.inputs.loading import all_of, read_inputs
+from quorate.inputs.paths import AnyPath
 from quorate.report.designs import Design, DesignTable
 from quorate.report.html.pages import render_page, today
 from quorate.version import __version__
@@ -26,6 +28,7 @@ MOST_DESIGNS = 6
 """More columns would not fit on a printed page."""
 
 
+@sharing_files()
 def compare_designs(
     *paths: AnyPath,
     output: AnyPath | None = None,
@@ -45,7 +48,8 @@ def compare_designs(
     limits, revisions = limits or Limits(), []
     if plain:
         limits = replace(limits, borrowing=(QueryKind.COVER,))
-    for path, inputs in zip(paths, read_each(paths), strict=True):
+    every = all_of(partial(read_inputs, [path]) for path in paths)
+    for path, inputs in zip(paths, every, strict=True):
         revisions.append(Revision(inputs.loaded[0], limits, Progress(progress), plain=plain))
         if inputs.has_repository or not revisions[-1].layout.nodes:
             raise not_a_design(path)

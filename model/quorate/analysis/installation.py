@@ -9,7 +9,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 lazy from urllib.request import url2pathname
 
-from quorate.analysis.discovery.tree import git
+from quorate.inputs.tree import git
 
 _PACKAGE = Path(__file__).parents[1]
 _REMOTE = re.compile(

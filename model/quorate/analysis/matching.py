@@ -16,7 +16,6 @@ from itertools import product
 from pathlib import Path
 from typing import Any, assert_never
 
-from quorate.analysis.inputs import read_inputs
 from quorate.checker.claim import Claim, Expectation, StatedDoubt
 from quorate.checker.claim_files import CLAIM_FILES, claim_files_in
 from quorate.checker.deciding.accept import objection_to
@@ -57,6 +56,7 @@ from quorate.evidence.certificates.systems import UNREADABLE, StoredSystem
 from quorate.evidence.certificates.texts import json_object, json_text
 from quorate.evidence.first_order_data import StoredFirstOrderSystem, claim_data
 from quorate.evidence.translation.agreement import Disagreement
+from quorate.inputs.loading import read_inputs
 from quorate.spec.debugger import NO_ERRORS
 from quorate.system.serialization import property_data
 from quorate.text import MASK, masked_label, without_credentials

@@ -10,7 +10,6 @@ from os.path import isfile
 from pathlib import Path
 from typing import Any, assert_never
 
-from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.analysis.matching import Claims, Match, compare
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
@@ -32,10 +31,10 @@ from quorate.evidence.certificates.contents import audit
 from quorate.evidence.certificates.differences import RuleComparison
 from quorate.evidence.certificates.manifest import SEARCH, Manifest, manifest_of
 from quorate.evidence.certificates.rebuild import Folder
-from quorate.evidence.certificates.solvers import recheck as ask_solver
-from quorate.evidence.certificates.solvers import solvers
+from quorate.evidence.certificates.solvers import recheck as ask_solver, solvers
 from quorate.evidence.certificates.texts import file_sha256
 from quorate.evidence.plain_search import CONTRADICTED, PlainSearch
+from quorate.inputs.paths import AnyPath, optional_path
 from quorate.spec.order import order_doubt
 from quorate.workers.pool import NoResult, map_unordered
 

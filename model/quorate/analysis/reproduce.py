@@ -3,11 +3,11 @@
 import os
 from collections.abc import Callable
 
-from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.show import line_of
 from quorate.checker.installed import families
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.errors import InputError
+from quorate.inputs.paths import AnyPath
 from quorate.report.text.reproduction import Reproducer, Reproduction
 from quorate.system.traces import from_line
 

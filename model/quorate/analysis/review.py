@@ -8,9 +8,7 @@ from time import monotonic
 from typing import Any
 
 from quorate.analysis.check import Show, check_loaded, file_labels, ignore, with_causes
-from quorate.analysis.discovery.loading import AnyPath
 from quorate.analysis.fixes import find_advice
-from quorate.analysis.inputs import read_inputs
 from quorate.checker.advice import without_search
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.failures import Failed, Parts, attempted
@@ -22,8 +20,11 @@ from quorate.checker.specs.files import Settings, Sizes, SpecScenario
 from quorate.checker.takeovers import Takeover
 from quorate.errors import InputError
 from quorate.families.kit.takeovers import with_simulated
+from quorate.files.folder import sharing_files
 from quorate.files.outputs import JUNIT, PAGE, RESULTS, SARIF, json_text
 from quorate.files.writing import refuse_unwritable_file, write
+from quorate.inputs.loading import read_inputs
+from quorate.inputs.paths import AnyPath
 from quorate.report.files.labels import labels
 from quorate.report.files.output import ArtifactWriter, as_far_as_possible
 from quorate.report.files.renderer import Render, renderer
@@ -66,6 +67,7 @@ class ReviewReport(CheckReport):
         return cls([reviewed.checked for reviewed in reviews], reviews)
 
 
+@sharing_files()
 def review(
     *paths: AnyPath,
     output: AnyPath,

@@ -5,12 +5,12 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.discovery.loading import PROJECT_FILE
-from quorate.analysis.discovery.project import SCHEMA
 from quorate.checker.installed import default_family
 from quorate.checker.settings_files import is_settings_file
 from quorate.files.outputs import NEW_FILE, json_text
 from quorate.files.writing import write
+from quorate.inputs.paths import PROJECT_FILE
+from quorate.inputs.project import SCHEMA
 
 _LINUX_NODE_KEYS = {
     "watchdog": {

@@ -1,7 +1,5 @@
 """Replays a trace line of any family and explains it, as far as today's rules allow."""
 
-import codecs
-import sys
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -10,19 +8,20 @@ from typing import Any
 
 from quorate.checker.claim_files import load_claims
 from quorate.checker.explanation import Heading, Outline, Outlined, OutlineStep, outline_of
-from quorate.checker.files import read_bytes
 from quorate.checker.model import Explanation
 from quorate.checker.specs.files import Settings
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.drawing.chain import Link, chain_picture
 from quorate.errors import InputError, Place
+from quorate.files.folder import read_text
+from quorate.files.source import MOST_EXPORTED_BYTES, Limit
 from quorate.report.files.diagram import diagram_file
 from quorate.report.reports import Diagram
 from quorate.system import Bits, Enumeration, Single, Sort, Value
 from quorate.system.traces import from_line, line_in
 from quorate.text import escaped
 
-_MOST_INPUT = 64 * 1024 * 1024
+_REPORT = Limit(MOST_EXPORTED_BYTES, "pass only the trace line")
 """How much of the standard input is searched for a line."""
 
 
@@ -84,20 +83,12 @@ def show(
 
 def line_of(trace: str) -> str:
     """The trace line in this text, or in the file that it names."""
-    text = trace if line_in(trace) is not None else _read(trace)
+    text = trace if line_in(trace) is not None else read_text(Path(trace), _REPORT)
     line = line_in(text)
     if line is None and trace.lower().endswith((".py", ".jsonl", ".itf.json")):
         reason = "this file has no trace line; to check a log, use quorate replay SPEC LOG"
         raise InputError(reason, Place.of(Path(trace)))
     return line or text
-
-
-def _read(name: str) -> str:
-    """A report, or a mail in any encoding."""
-    content = sys.stdin.buffer.read(_MOST_INPUT) if name == "-" else read_bytes(Path(name))
-    # Some shells redirect in UTF-16. In any other encoding, the trace line is plain ASCII.
-    is_wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return content.decode("utf-16" if is_wide else "utf-8", "replace")
 
 
 @dataclass(frozen=True)

@@ -6,19 +6,19 @@ from pathlib import Path
 from typing import Any
 
 from quorate.analysis.check import Show, file_labels, ignore
-from quorate.analysis.discovery.loading import AnyPath, optional_path
 from quorate.checker.claim import Claim
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.deciding.solve import solve
-from quorate.checker.files import require_input
 from quorate.checker.parallel.run import Limits
 from quorate.checker.progress import Progress
 from quorate.checker.selection import Selection
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.guards import unneeded_guards
 from quorate.errors import InputError
+from quorate.files.folder import require_input
 from quorate.files.outputs import TABLE
 from quorate.files.writing import refuse_unwritable_file, write
+from quorate.inputs.paths import AnyPath, optional_path
 from quorate.report.files.certificates import write_certificates
 from quorate.report.files.gallery import refuse_unwritable_gallery, write_gallery
 from quorate.report.files.output import as_far_as_possible, refuse_unwritable_certificates

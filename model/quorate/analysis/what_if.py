@@ -6,14 +6,14 @@ from dataclasses import replace
 from itertools import count, takewhile
 from pathlib import Path
 
-from quorate.analysis.discovery.loading import AnyPath
-from quorate.analysis.inputs import read_cluster
 from quorate.analysis.interruptions import timed_answer, timed_steps
 from quorate.drawing.layout import svg
 from quorate.errors import InputError
 from quorate.families.kit.family import ClusterFamily
 from quorate.files.outputs import DOT, SVG
 from quorate.files.writing import refuse_unwritable_file, remove
+from quorate.inputs.loading import read_cluster
+from quorate.inputs.paths import AnyPath
 from quorate.report.faults import isolation_in, worst_first
 from quorate.report.files.diagram import DiagramFile, diagram_file
 from quorate.report.files.labels import always

@@ -1,14 +1,16 @@
 """Tells quickly whether a file may have to do with a cluster of any family.
 
 The families' recognisers are slow, so a search asks them only about the folders of such files.
-The pytest plugin uses this module too, so it imports nothing else.
+The pytest plugin uses this module too, so it imports little else.
 """
 
 import os
 import re
 from pathlib import Path
 
-_WORDS = b"""
+from quorate.files.folder import peek
+
+_WORDS = """
     corosync totem nodelist quorum nodeid
     pacemaker stonith primitive <cib cib. cib-bootstrap crm pcs ha-cluster
     pve proxmox ha-manager lrm storage.cfg resources.cfg health_ ceph
@@ -21,9 +23,9 @@ _WORDS = b"""
     nofailover :8008 fsync kubegres pgcluster
     redis valkey sentinel link-pending-commands replicaof slaveof appendonly min-replicas min-slaves
     services: --replicas kube_control_plane pigsty pg_seq
-""".split()
+""".split()  # noqa: SIM905 - a line for each family
 """Every file by which a family finds a cluster has one of these, unless its name is telling."""
-_WORDS += [b"qm set", b"pct set"]
+_WORDS += ["qm set", "pct set"]
 _TELLING_NAME = re.compile(
     r"[^.]*|.*\.(?:txt|log|out|conf|cfg|env|ini|service|crm|toml|zip|ps1)|.*(?:cib|status|health).*"
     r"|kustomization\.ya?ml"
@@ -53,6 +55,7 @@ _INERT = re.compile(
     r"|requirements.*\.txt|package-lock\.json|thumbs\.db|desktop\.ini"
     r"|.*\.(?:toml|smt2|vmt|sarif)|(?:junit|report).*\.xml"  # quorate's own
 )
+_TEMPLATES = {".j2", ".jinja", ".jinja2", ".erb", ".epp", ".tmpl", ".tpl", ".tftpl"}
 _PIPELINES = (
     *(".github/workflows/*", ".github/actions/*/*", ".github/scripts/*"),
     *(".gitlab-ci.yml", ".gitlab/*", ".gitlab/*/*"),
@@ -68,8 +71,6 @@ TOOLS = re.compile(
 _HOST_PROGRAMS = re.compile(
     "chrony|ntp|timesyncd|sysctl|limits|logrotate|rsyslog|journald|resolv|pgbackrest|barman|httpd"
 )
-_LOOKED_AT = 16 * 1024 * 1024
-"""A database may be the last object in the longest Kubernetes manifest that can be read."""
 
 
 def is_unrelated_name(name: str) -> bool:
@@ -84,6 +85,15 @@ def is_document(path: Path) -> bool:
 def is_inert(path: Path) -> bool:
     """Whether the file is a document, a key, data or a part of an application."""
     return is_document(path) or bool(_INERT.fullmatch(path.name.lower()))
+
+
+def is_template(path: Path) -> bool:
+    return path.suffix.lower() in _TEMPLATES
+
+
+def is_script(path: Path) -> bool:
+    suffixes = {suffix.lower() for suffix in path.suffixes}
+    return bool(suffixes & {".sh", ".bash", ".ps1"}) or peek(path).head.startswith("#!")
 
 
 def is_pipeline(path: Path) -> bool:
@@ -103,15 +113,12 @@ def is_named_after_other_program(path: Path) -> bool:
 
 def has_cluster_word(path: Path | str) -> bool:
     """Whether a file's name or text has a word of some family, or the file cannot be read."""
-    text = os.fsencode(os.path.basename(path))
-    try:
-        if os.path.isfile(path):  # Opening a pipe would wait for its writer.
-            with open(path, "rb") as file:
-                size = min(os.fstat(file.fileno()).st_size, _LOOKED_AT)
-                text += file.read(size).replace(b"\0", b"")  # PowerShell writes UTF-16.
-    except OSError:
+    file = peek(Path(path))
+    if file.size and not os.access(path, os.R_OK):
         return True
-    return any(map(text.lower().__contains__, _WORDS))
+    # A database may be the last object in a long Kubernetes manifest.
+    text = file.skimmed if "apiVersion" in file.head else file.head
+    return any(map(f"{file.path.name} {text}".lower().__contains__, _WORDS))
 
 
 def is_candidate(path: Path | str) -> bool:

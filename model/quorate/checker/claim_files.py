@@ -18,7 +18,6 @@ from quorate.checker.claim import Claim
 from quorate.checker.claim_syntax import FOLDERS, can_define_claims
 from quorate.checker.failures import bug_remark, is_own, what_and_where
 from quorate.checker.family import Family, Loaded, Quotable
-from quorate.checker.files import first_bytes
 from quorate.checker.model import Mutant
 from quorate.checker.query import Query, queries_about
 from quorate.checker.specs.files import (
@@ -29,10 +28,11 @@ from quorate.checker.specs.files import (
     specs_of,
 )
 from quorate.errors import Ended, InputError, Place, QuorateError, input_arguments
+from quorate.files.folder import peek, take
 from quorate.naming import digest
 from quorate.spec.instance import SpecInstance
 from quorate.spec.language import Spec
-from quorate.spec.siblings import importing_from
+from quorate.spec.siblings import imported_files, importing_from
 from quorate.text import escaped
 lazy from quorate.checker.vmt_files import vmt_claims
 
@@ -111,7 +111,7 @@ class _ClaimFileFamily(Family[ClaimFiles]):
 
     def dump(self, config: ClaimFiles) -> str:
         files = dict.fromkeys(config.files.values())
-        return "".join(file.read_text(encoding="utf-8", errors="replace") for file in files)
+        return "".join(peek(file).skimmed for file in files)
 
     def places(self, config: ClaimFiles, claims: Sequence[Claim]) -> Sequence[Place]:
         return [place_of_claim(claim) or Place.of(config.files[claim]) for claim in claims]
@@ -234,7 +234,7 @@ def _run(file: Path) -> dict[str, Any]:
     name = f"_quorate_file_{digest(str(file.resolve()))}"
     # Looking up the source of a module without a loader warns.
     module = module_from_spec(ModuleSpec(name, SourceFileLoader(name, str(file))))
-    module.__file__, source = str(file), first_bytes(file, -1)
+    module.__file__, source = str(file), take(file).content
     sys.modules[module.__name__] = module
     try:
         with importing_from(file.resolve().parent):
@@ -242,11 +242,15 @@ def _run(file: Path) -> dict[str, Any]:
     except QuorateError, KeyboardInterrupt, Ended:
         raise
     except BaseException as error:
+        if isinstance(error, SyntaxError) and error.filename:
+            peek(Path(error.filename))
         if b"class " in source and b"CLAIMS" not in source:
             raise _refusal(error, file) from error
         reason = f"the claim file does not run: {what_and_where(error)}"
         raise InputError(reason, str(file)) from error
     finally:
+        for imported in imported_files(file.resolve().parent):
+            peek(imported)  # Python has read it, so --watch has to know it.
         if not specs_in(vars(module)):
             del sys.modules[module.__name__]
     return vars(module)

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from quorate.checker.files import first_bytes
+from quorate.files.folder import take
 
 FOLDERS = "CLAIM_FOLDERS"
 """The name under which a file lists further subfolders that belong to its folder."""
@@ -31,10 +31,10 @@ def can_define_claims(file: Path, known: dict[Path, bool] | None = None) -> bool
 
 def _has_definitions(file: Path, known: dict[Path, bool]) -> bool:
     try:
-        nodes = [*ast.walk(ast.parse(first_bytes(file, -1)))]
+        nodes = [*ast.walk(ast.parse(take(file).content))]
     except SyntaxError, ValueError, RecursionError:
         # The file cannot run. If it is meant as a spec, loading it reports the mistake.
-        return bool(re.search(rb"(import|from) quorate\b", first_bytes(file, -1)))
+        return bool(re.search(rb"(import|from) quorate\b", take(file).content))
     imported = dict(_quorate_imports(nodes, file.parent, known))
 
     def origin(node: ast.expr) -> str:

@@ -9,10 +9,12 @@ from typing import Any, Protocol, assert_never, runtime_checkable
 
 from quorate.checker.model import Context, Explanation, Model
 from quorate.drawing.heading import Heading as Heading  # noqa: PLC0414 - a public name
-from quorate.drawing.outline import END as END  # noqa: PLC0414 - a public name
-from quorate.drawing.outline import START as START  # noqa: PLC0414 - a public name
-from quorate.drawing.outline import Outline as Outline  # noqa: PLC0414 - a public name
-from quorate.drawing.outline import OutlineStep as OutlineStep  # noqa: PLC0414 - a public name
+from quorate.drawing.outline import (
+    END as END,  # noqa: PLC0414 - a public name
+    START as START,  # noqa: PLC0414 - a public name
+    Outline as Outline,  # noqa: PLC0414 - a public name
+    OutlineStep as OutlineStep,  # noqa: PLC0414 - a public name
+)
 from quorate.system import (
     Bits,
     Boolean,

@@ -19,10 +19,11 @@ from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
 from quorate.checker.snapshot import Snapshot
 from quorate.checker.takeovers import Objectives, Takeover
 from quorate.errors import InputError, Place, input_arguments
+from quorate.files.folder import peek
 from quorate.system import Trace
 
 HEAD = 16 * 1024
-"""A family recognises a file by its name and this many bytes."""
+"""A family recognises a file by its name and this many characters."""
 
 
 @dataclass(frozen=True)
@@ -254,6 +255,10 @@ class ConfigFile:
     others: tuple[Path, ...] = ()
     inside: tuple[Path, ...] = ()
     subfolders: tuple[Path, ...] = ()
+
+    @property
+    def paths(self) -> tuple[Path, ...]:
+        return self.path, *self.others
 
 
 @dataclass(frozen=True)
@@ -582,14 +587,5 @@ REQUIRED = ("recognises", "read", "claims", "describe", "dump", "encode", "decod
 
 
 def head_of(path: Path) -> bytes:
-    """Return the first bytes of a regular file, or nothing for any other path.
-
-    Pipes are skipped because they cannot be read twice.
-    """
-    try:
-        if path.is_file():
-            with path.open("rb") as file:
-                return file.read(HEAD)
-    except OSError:
-        pass
-    return b""
+    """Return the beginning of a file's text in UTF-8, or nothing for a folder."""
+    return peek(path).head[:HEAD].encode()

@@ -160,8 +160,8 @@ COMMON_NOTES = {
     ),
     "unused-supplement": NoteType(
         "A settings file was found next to the input, but was not read.",
-        Conditional(AVAILABILITY, "the unread .with.toml file does not apply to this cluster"),
-        "Name the file with `--with`.",
+        Undecided(EVERY_PROPERTY, "the unread settings file does not apply to this cluster"),
+        "Name the file after its cluster, as in `corosync.with.toml`, or pass it with `--with`.",
     ),
     "unread-key": NoteType(
         "A key in the settings file has no meaning in its table.",

@@ -1,15 +1,21 @@
 """Says which settings file belongs to a cluster's file or folder."""
 
 import os
-from collections.abc import Iterator
+import re
 from pathlib import Path
 
-from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
+from quorate.files.folder import peek
 from quorate.text import enumerated, written
 
 SUFFIXES = (".with.toml", ".more.toml")
 """Earlier releases used the second suffix for Windows."""
+_OTHER_SUFFIXES = {"", ".txt", ".tml", ".with", ".settings", ".ini", ".cfg", ".conf"}
+_QUORUM = re.compile(r"""(?m)^\s*\[?\s*quorum\b|^[\w.]*mode *= *["'](?:node|disk)-""")
+_SETTINGS = re.compile(
+    r"(?m)^[ \t\[]*+(?:survives|objectives|measured|sites?|risks|failure_domains)[ \t]*+[\].=]"
+)
+_REQUIREMENTS = re.compile(r"(?m)^[ \t]*+(?:\[(?:survives|objectives)\]|survives[ .=]++[\w{])")
 
 
 def is_settings_file(path: Path) -> bool:
@@ -23,7 +29,9 @@ def named_after(path: Path) -> list[Path]:
         inside = sorted(filter(is_settings_file, path.glob("*")))
     else:
         stem, inside = path.parent / path.stem, []
-    return [*filter(os.path.isfile, (*inside, *(Path(f"{stem}{suffix}") for suffix in SUFFIXES)))]
+    found = [*filter(os.path.isfile, (*inside, *(Path(f"{stem}{suffix}") for suffix in SUFFIXES)))]
+    is_link = os.path.islink(path) and os.path.exists(path)
+    return named_after(path.resolve()) if is_link and not found else found
 
 
 def settings_of(*paths: Path) -> Path | None:
@@ -36,14 +44,19 @@ def settings_of(*paths: Path) -> Path | None:
     return next(iter(found), None)
 
 
-def unused_settings(path: Path) -> Iterator[Note]:
-    """Warn about each settings file of a path that was read without one."""
-    return map(unused_note, named_after(path))
+def is_cluster_file(path: Path) -> bool:
+    """Whether a TOML file has a quorum setting. A settings file may list nodes too."""
+    return path.suffix == ".toml" and bool(_QUORUM.search(peek(path).skimmed))
 
 
-def unused_note(file: Path) -> Note:
-    text = (
-        f"the sites and requirements in {written(file.name)} are ignored unless you pass that "
-        "file with --with"
-    )
-    return Note(NoteKind.WARNING, Place.of(file), text, id="unused-supplement")
+def has_settings(path: Path) -> bool:
+    """Whether a file has sites or requirements, whatever its name."""
+    if path.name.lower().endswith((".toml", ".toml.txt")):
+        return bool(_SETTINGS.search(peek(path).head)) and not is_cluster_file(path)
+    return path.suffix.lower() in _OTHER_SUFFIXES and has_requirements(path)
+
+
+def has_requirements(path: Path) -> bool:
+    """Whether a file has a section that no other program is likely to have."""
+    text = peek(path).head
+    return bool(_REQUIREMENTS.search(text)) and not _QUORUM.search(text)

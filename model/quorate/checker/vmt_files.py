@@ -10,7 +10,6 @@ from quorate.checker.claim import Claim
 from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.deciding.inferred import LemmaFinder, OneSize
 from quorate.checker.deciding.portfolio import Engines
-from quorate.checker.files import read_text, shown
 from quorate.checker.model import Model
 from quorate.checker.specs.claims import PropertyOf
 from quorate.checker.specs.files import (
@@ -21,6 +20,8 @@ from quorate.checker.specs.files import (
     sizes_in_words,
 )
 from quorate.errors import InputError
+from quorate.files.folder import read_text
+from quorate.files.source import shown
 from quorate.spec.language import ANY, Size
 from quorate.system import Always, System
 from quorate.system.first_order.grounding import Grounding, ground

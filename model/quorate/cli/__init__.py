@@ -11,6 +11,7 @@ import click
 
 from quorate.cli import completion as powershell  # noqa: F401 - click knows it from then on
 from quorate.cli.errors import exit_code, unseen_by_click
+from quorate.files.folder import sharing_files
 from quorate.version import __version__
 
 GROUPS = {
@@ -86,7 +87,7 @@ class _Group(click.Group):
             return super().make_context(*args, **extra)
 
     def invoke(self, ctx: click.Context) -> Any:
-        with unseen_by_click():
+        with unseen_by_click(), sharing_files():
             return super().invoke(ctx)
 
     def main(self, *args: Any, standalone_mode: bool = True, **extra: Any) -> Any:

@@ -8,8 +8,6 @@ from pathlib import Path
 import click
 
 from quorate.analysis.check import check_inputs, read_for_check
-from quorate.analysis.discovery.loading import project_file_for
-from quorate.analysis.inputs import Inputs, read_changed, without_programs
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings
 from quorate.cli.diagrams import diagram_option, print_diagram, suggest_diagram
@@ -28,12 +26,13 @@ from quorate.cli.shared import (
 )
 from quorate.cli.streams import Preview, Printer, StatusLine, complain, complain_about
 from quorate.cli.watch import temporary_hints, watch
+from quorate.inputs.changed import read_changed, without_programs
+from quorate.inputs.loading import Inputs
+from quorate.inputs.paths import project_file_for
 from quorate.report.files.diagram import diagram_file
 from quorate.report.formats import Formats
 from quorate.report.reports import Checked, CheckReport
-from quorate.report.text import check as check_text
-from quorate.report.text import specs as spec_text
-from quorate.report.text import summary
+from quorate.report.text import check as check_text, specs as spec_text, summary
 
 
 def _refuse_conflicts(files: Sequence[Path], *, watched: bool, as_json: bool, lemmas: bool) -> None:
@@ -263,4 +262,5 @@ def check(
         raise SystemExit(run(lambda _: None))
     with temporary_hints() as hints:
         limits = replace(limits, hints=hints)
-        raise SystemExit(watch(run, inputs))
+        outputs = output, diagram, formats.junit, formats.sarif, formats.markdown
+        raise SystemExit(watch(run, inputs, [*filter(None, outputs)]))

@@ -10,7 +10,6 @@ from quorate.analysis.advise import advise as advice_for
 from quorate.analysis.availability import availability as estimate_availability
 from quorate.analysis.compare import compare as compare_clusters
 from quorate.analysis.designs import compare_designs
-from quorate.analysis.inputs import read_cluster
 from quorate.analysis.what_if import what_if as outcomes_of
 from quorate.checker.parallel.run import Limits
 from quorate.cli.diagrams import diagram_option, print_diagram, suggest_diagram
@@ -32,6 +31,7 @@ from quorate.errors import InputError
 from quorate.families.kit.steps import STEP_KINDS
 from quorate.files.outputs import ANY_FILE, NEW_FILE
 from quorate.files.writing import refuse_unwritable_file, write
+from quorate.inputs.loading import read_cluster
 from quorate.report.formats import Formats
 from quorate.report.text.changes import advice_lines, comparison_lines, design_lines
 

@@ -7,7 +7,6 @@ from pathlib import Path
 import click
 
 from quorate.analysis.audit import audit as audit_folder
-from quorate.analysis.inputs import read_inputs
 from quorate.analysis.review import ReviewReport, review_each
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings
@@ -27,9 +26,9 @@ from quorate.cli.shared import (
 )
 from quorate.cli.streams import Printer, StatusLine, complain, complain_about
 from quorate.errors import Place
+from quorate.inputs.loading import read_inputs
 from quorate.report.html import audit as audit_text
-from quorate.report.text import specs as spec_text
-from quorate.report.text import summary
+from quorate.report.text import specs as spec_text, summary
 
 
 @click.command()

@@ -25,8 +25,7 @@ from quorate.cli.shared import (
 from quorate.cli.streams import Printer, ProgressLog, StatusLine, complain
 from quorate.errors import InputError, Place
 from quorate.report.formats import Formats
-from quorate.report.text import specs as spec_text
-from quorate.report.text import verify as verify_text
+from quorate.report.text import specs as spec_text, verify as verify_text
 
 _PROOFS = Path("proofs")
 

@@ -8,19 +8,18 @@ from typing import Any
 
 import click
 
-from quorate.analysis.specs import drive as driving
-from quorate.analysis.specs import simulate as running
+from quorate.analysis.specs import drive as driving, simulate as running
 from quorate.analysis.specs.export import export as exported
 from quorate.analysis.specs.replay import replay as replayed
 from quorate.analysis.specs.spec_input import instance_of
 from quorate.analysis.specs.split_simulation import Form, Share, SplitSimulation
-from quorate.checker.files import require_input
 from quorate.checker.specs.explanation import SpecExplanation
 from quorate.checker.specs.files import Settings
 from quorate.checker.specs.logs import json_lines
 from quorate.cli.shared import PATH, json_option, with_settings
 from quorate.drawing.layout import svg
 from quorate.errors import InputError, Place, input_arguments
+from quorate.files.folder import require_input
 from quorate.files.outputs import AIGER, DOT, ITF, LOG, SVG, TLA, json_text
 from quorate.files.writing import refuse_unwritable_file, write
 from quorate.report.files.itf_folder import earlier_traces, write_traces

@@ -10,29 +10,32 @@ from tempfile import TemporaryDirectory
 
 from quorate.cli.streams import complain
 from quorate.errors import NOT_USABLE, Ended, QuorateError
+from quorate.files.folder import SourceFolder, stamp_of
+from quorate.inputs.paths import is_in
 
 EVERY = 0.25
 """Seconds between two looks at the files. They also have to stay unchanged for this long."""
 
 
-type Stamp = tuple[tuple[str, int, int, int], ...] | None
-"""Changes when a file is saved; None while a file is missing."""
+def watch(
+    check: Callable[[Callable[[int], object]], int], paths: Sequence[Path], outputs: Sequence[Path]
+) -> int:
+    """Call `check` after each change to the `paths` or to a file that it read, until an interrupt.
 
-
-def watch(check: Callable[[Callable[[int], object]], int], paths: Sequence[Path]) -> int:
-    """Calls `check`, and again after each change of the `paths`, until an interrupt. The exit code
-    is that of the last check, which passes it to its argument before it prints anything: a reader
-    may interrupt at once. If a file cannot be read, that is said, and it waits again."""
+    The exit code is that of the last check, which passes it to its argument before it prints
+    anything, because a reader may interrupt at once.
+    """
     codes = list[int]()
     try:
         while True:
-            stamp = stamped(paths)
+            folder = SourceFolder(stamps={path: stamp_of(path) for path in paths})
             try:
-                codes.append(check(codes.append))
+                with folder.in_use():
+                    codes.append(check(codes.append))
             except QuorateError as error:
                 codes.append(NOT_USABLE)
                 complain(str(error))
-            wait_for_change(paths, stamp)
+            wait_for_change(folder, paths, outputs)
     except Ended as end:
         if end.number != SIGINT or not codes:
             raise
@@ -51,30 +54,12 @@ def temporary_hints() -> Iterator[Path | None]:
             yield Path(folder.name)
 
 
-def stamped(paths: Sequence[Path]) -> Stamp:
-    """The time, size and identity of each file, because editors replace files. Includes the files
-    in a folder."""
-    stamps = list[tuple[str, int, int, int]]()
-    try:
-        for path in paths:
-            inside = sorted(path.iterdir()) if path.is_dir() else []
-            for file in (path, *inside):
-                status = os.stat(file)
-                stamps.append((str(file), status.st_mtime_ns, status.st_size, status.st_ino))
-    except OSError:
-        return None
-    return tuple(stamps)
-
-
-def wait_for_change(
-    paths: Sequence[Path], before: Stamp, sleep: Callable[[float], object] = time.sleep
-) -> None:
-    """Waits until the files differ from `before`, all exist, and have not changed for a moment. So
-    no file is read while it is being written."""
-    last = stamped(paths)
+def wait_for_change(folder: SourceFolder, named: Sequence[Path], outputs: Sequence[Path]) -> None:
+    """Wait until a file differs from what was read, and is no longer being written."""
+    files = [path for path in folder.stamps if not any(is_in(path, own) for own in outputs)]
+    before = now = [folder.stamps[path] for path in files]
     while True:
-        sleep(EVERY)
-        now = stamped(paths)
-        if now is not None and now == last and now != before:
+        time.sleep(EVERY)
+        last, now = now, [*map(stamp_of, files)]
+        if now == last != before and all(map(os.path.exists, named)):
             return
-        last = now

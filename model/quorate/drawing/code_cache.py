@@ -15,6 +15,8 @@ from contextlib import contextmanager
 from hashlib import sha256
 from pathlib import Path
 
+from platformdirs import user_cache_path
+
 FOLDER = "quorate"
 """The name of the folder, below the system's folder for caches."""
 
@@ -45,22 +47,10 @@ def keep(name: str, content: bytes) -> None:
         return
 
 
-def _place() -> Path:
-    """The path of the cache folder. Raises `OSError` if the user has no such folder."""
-    named = os.environ.get("XDG_CACHE_HOME", "")
-    if os.path.isabs(named):
-        return Path(named) / FOLDER
-    try:
-        home = Path.home()
-    except RuntimeError as error:
-        raise FileNotFoundError("this user has no home") from error
-    return home / ("Library/Caches" if sys.platform == "darwin" else ".cache") / FOLDER
-
-
 def _make_folder() -> None:
     """Creates the cache folder, but only below a folder that belongs to this user. Somebody who
     works with another user's rights leaves nothing in that user's home."""
-    place = _place()
+    place = user_cache_path(FOLDER)
     above = next(path for path in place.parents if path.exists())
     if above.stat().st_uid != _user():
         raise PermissionError("this belongs to somebody else")
@@ -72,7 +62,7 @@ def _make_folder() -> None:
 def _folder() -> Iterator[int]:
     """The open folder; nobody can replace it while it is used. Raises `OSError` if somebody else
     could write to it."""
-    folder = _opened(_place())
+    folder = _opened(user_cache_path(FOLDER))
     try:
         _refuse_foreign(os.fstat(folder))
         yield folder

@@ -27,15 +27,13 @@ def unread_files(loaded: Loaded[Any]) -> list[str]:
     read = {*map(os.path.abspath, loaded.files_read)}
 
     def is_unread(path: Path) -> bool:
-        if os.path.abspath(path) in own or not os.path.isfile(path):
+        if str(path) in own or not os.path.isfile(path):
             return False
-        # A reader may open another program's file, only to find out what it is.
+        # The Windows reader takes every text in its folder, even that of another program.
         if is_named_after_other_program(path):
             return True
-        if path.suffix == ".res":
-            return os.path.abspath(path) not in read
         is_inert = is_unrelated_name(path.name) or path.suffix in _OWN_OR_PROSE
-        return bool(read) and source.is_dir() and not (is_inert or os.path.abspath(path) in read)
+        return (source.is_dir() or path.suffix == ".res") and not (is_inert or str(path) in read)
 
     nearby = islice(chain(folder.glob("[!.]*"), folder.glob("[!.]*/[!.]*")), _MOST_LISTED)
     names = (path.relative_to(folder).as_posix() for path in nearby if is_unread(path))

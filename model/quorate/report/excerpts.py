@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any
 
 from quorate.checker.family import Loaded, Quotable
-from quorate.checker.files import MOST_EXPORTED_BYTES, exported_text, read_bytes
 from quorate.checker.layout import Mappable
-from quorate.errors import InputError, Place
+from quorate.errors import Place
+from quorate.files.folder import peek
 from quorate.text import escaped, without_credentials
 
 WITHHELD = "(The line is not shown, because it has text that could be a secret.)"
@@ -149,9 +149,4 @@ def _abridged(line: str, place: Place) -> str:
 
 
 def _lines(path: Path) -> list[str]:
-    try:
-        # A pipe cannot be read twice, and opening it again could block.
-        content = read_bytes(path, MOST_EXPORTED_BYTES) if path.is_file() else b""
-        return exported_text(content, str(path)).split("\n")
-    except InputError, OSError:
-        return []
+    return peek(path).skimmed.split("\n")

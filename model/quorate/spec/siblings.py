@@ -55,6 +55,10 @@ def importing_from(folder: Path) -> Iterator[None]:
         imported |= {name: _text_of(name) for name in new if _is_in(folder, _file_of(name))}
 
 
+def imported_files(folder: Path) -> list[Path]:
+    return [Path(file) for file in map(_file_of, _IMPORTED.get(folder, ())) if file]
+
+
 def sibling(folder: Path, name: str) -> ModuleType | None:
     """Return the module in this folder that has been imported by this name."""
     for full_name in (f"{_package_name(folder)}.{name}", name):

@@ -13,23 +13,24 @@ import quorate as api
 from benchmarks.databases import written
 from benchmarks.pods import etcd_manifest, patroni_manifest
 from benchmarks.repositories import corosync_conf, etcd_compose, with_sources
-from quorate.analysis.discovery.footprint import cluster_contents, relevant_paths
-from quorate.analysis.discovery.found import Found
-from quorate.analysis.discovery.search import Scan
-from quorate.analysis.inputs import read_changed, read_inputs
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.family import ConfigFile
 from quorate.families.deployment.kubernetes.profiles.unsupported import UNSUPPORTED
 from quorate.families.deployment.recognition import MOST_FILES
-from tests.analysis.discovery.test_project_file import (
+from quorate.inputs.changed import read_changed
+from quorate.inputs.footprint import cluster_contents, relevant_paths
+from quorate.inputs.found import Found
+from quorate.inputs.loading import read_inputs
+from quorate.inputs.search import Scan
+from tests.cli.running import posix_only, quorate
+from tests.inputs.test_project_file import (
     ADDRESS,
     OPERATOR,
     SETUP,
     TWO_CRASHES,
     warnings_of,
 )
-from tests.analysis.discovery.test_repositories import add
-from tests.cli.running import posix_only, quorate
+from tests.inputs.test_repositories import add
 
 pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 

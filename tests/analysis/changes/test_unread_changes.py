@@ -16,12 +16,12 @@ from quorate.report.formats.annotations import annotations
 from quorate.report.formats.junit import junit_text
 from quorate.report.text.summary import verdict
 from tests.analysis.changes.test_existing_repositories import UNKNOWN_ETCD
-from tests.analysis.discovery.test_project_file import ADDRESS, SETUP
+from tests.inputs.test_project_file import ADDRESS, SETUP
 from tests.sweeping import one_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once", "without_fixes")]
 
-STRICT = "allow_unlisted = false\n"
+LENIENT = "allow_unlisted = true\n"
 ARGO = """\
 apiVersion: argoproj.io/v1alpha1
 kind: Application
@@ -50,7 +50,7 @@ def listing(path):
 
 def compared(base, changes):
     """Compare two repositories, whose cluster is the file or folder of the first path."""
-    base = {"quorate.toml": listing(Path(next(iter(base))).parts[0]), **base}
+    base = {"quorate.toml": LENIENT + listing(Path(next(iter(base))).parts[0]), **base}
     return api.compare(written(Path("base"), base), written(Path("head"), base | changes))
 
 
@@ -141,7 +141,7 @@ EDITS = [
     (0, sentinel_hosts("<|slowlog-max-len 5>")),
     (3, sentinel_hosts(["masterauth <one|two>", "masterauth one", "masterauth one"])),
     (3, sentinel_hosts("include /etc/<one|two>.conf")),
-    (0, sentinel_hosts("") | {"kv/haproxy.cfg": "backend redis\n  timeout server <1|2>s\n"}),
+    (3, sentinel_hosts("") | {"kv/haproxy.cfg": "backend redis\n  timeout server <1|2>s\n"}),
     (0, etcd_with("--log-level=<info|debug>")),
     (0, etcd_with("<|--snapshot-count 5000>")),
     (0, etcd_with(keys="environment:\n      - ETCD_LOG_LEVEL=<info|debug>")),
@@ -223,14 +223,48 @@ def test_a_new_file_that_acts_on_a_cluster_is_never_the_same(code, base, path, t
 
 
 @pytest.mark.parametrize("entries", ["", listing("corosync.conf")])
-@pytest.mark.parametrize(("key", "code"), [("", 0), (STRICT, 3)])
-def test_an_unlisted_cluster_stops_the_gate_if_the_project_says_so(entries, key, code):
+@pytest.mark.parametrize(("key", "code"), [(LENIENT, 0), ("", 3)])
+def test_an_unlisted_cluster_stops_the_gate_unless_the_project_allows_it(entries, key, code):
     base = {"corosync.conf": corosync_conf("lab"), "quorate.toml": key + entries}
     change, check = compared(base, {"apps/cache.yaml": ARGO}), api.check("head")
     assert (change.exit_code, check.exit_code) == (code, code)
     for reports in ([change.report], check.reports):
         assert verdict(reports).startswith("UNKNOWN" if code else "PASS")
         assert ("<error " in junit_text(reports)) == bool(code)
+
+
+PROXIED = {
+    "db/compose.yml": etcd_compose().replace(
+        "services:\n", "services:\n  lb:\n    image: nginx\n    volumes: [../lb/a.conf:/etc/a:ro]\n"
+    )
+}
+
+
+@pytest.mark.parametrize(
+    ("code", "files"),
+    [
+        (3, {"web/build.sh": SETUP + ADDRESS, "web/exports": "/srv <a|b>(rw)\n"}),
+        (3, {"web/build.sh": SETUP + ADDRESS, "web/hooks/fence.py": "WAIT = <1|2>\n"}),
+        (3, {"web.sh": SETUP + ADDRESS, "haproxy.cfg": "server <a|b>\n"}),
+        (3, PROXIED | {"lb/a.conf": "server <a|b>;\n"}),
+        (0, PROXIED | {"lb/b.conf": "server <a|b>;\n"}),
+        (0, PROXIED | {"db/haproxy.cfg": "# <A|B>\nserver a\n"}),
+        (0, PROXIED | {"db/README.md": "<A|B>\n"}),
+        (0, PROXIED | {"db/local.cfg": "<A|B>\n", ".gitignore": "local.cfg\n"}),
+        (0, {"web.sh": SETUP + ADDRESS, "app/a.cfg": "<a|b>\n", "setup.py": "<a|b>\n"}),
+    ],
+    ids=range(9),
+)
+def test_a_change_to_an_unread_file_of_a_cluster_needs_no_words_to_stop_the_gate(code, files):
+    report, name = edited(files), [*files][-1]
+    assert report.exit_code == code
+    if code:
+        assert [str(finding.place) for finding in report.report.findings] == [f"head/{name}"]
+        Path("head", name).unlink()
+        assert api.compare("base", "head").exit_code == 3
+        project = Path("head/quorate.toml")
+        project.write_text(f'exclude = ["{name}"]\n{project.read_text()}')
+        assert api.compare("base", "head").exit_code == 0
 
 
 def test_no_cluster_is_no_pass():

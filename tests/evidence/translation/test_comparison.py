@@ -7,8 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from hypothesis import HealthCheck, given, reject
-from hypothesis import strategies as st
+from hypothesis import HealthCheck, given, reject, strategies as st
 
 import quorate as q
 from quorate.checker.deciding.accept import objection_to

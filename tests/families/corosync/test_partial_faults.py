@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.discovery.loading import load_together
 from quorate.errors import InputError
 from quorate.families.corosync.config import Cluster, Node
 from quorate.families.corosync.family import Corosync
 from quorate.families.proxmox.readers.bonds import with_bonds
+from quorate.inputs.arguments import read_as_one
 from tests.sweeping import TIMES
 
 pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
@@ -66,7 +66,7 @@ def verdict(path, name, settings=None):
 
 
 def reported(path, settings=None):
-    loaded = load_together([path], settings)
+    loaded = read_as_one([path], settings)
     return {claim.name: claim for claim in loaded.family.partial_claims(loaded.config)}
 
 
@@ -145,7 +145,7 @@ def test_without_fencing_resources_outlive_pacemaker(write):
 @pytest.mark.parametrize("path", [THREE, QDEVICE, CEPH, PAIR, POWER, SBD], ids=lambda p: p.stem)
 @pytest.mark.drawn
 def test_every_sequence_of_faults_has_an_outcome_or_a_reason(path):
-    loaded, chance = load_together([path], None), random.Random(1)
+    loaded, chance = read_as_one([path], None), random.Random(1)
     names = loaded.family.cluster_of(loaded.config).names
     verbs = ["freeze", "thaw", "stall-disk", "repair-disk", "crash", "start", "isolate", "reboot"]
     verbs += [
@@ -178,7 +178,7 @@ def test_a_property_is_reported_only_where_a_setting_would_help(write):
 )
 def test_a_freeze_is_skipped_unless_the_settings_speak_of_it(settings, is_skipped, write):
     file = write(settings) if settings else None
-    loaded = load_together([PAIR], file)
+    loaded = read_as_one([PAIR], file)
     assert reported(PAIR, file)[AFTER_FREEZE].is_generic is is_skipped
     assert (AFTER_FREEZE in "".join(loaded.family.not_checked(loaded.config))) is is_skipped
 

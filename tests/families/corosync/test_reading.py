@@ -11,8 +11,6 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.discovery.loading import load_all
-from quorate.analysis.discovery.project import SCHEMA
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.corosync.family import Corosync
@@ -20,6 +18,8 @@ from quorate.families.corosync.settings import SETTINGS
 from quorate.families.kit.toml_mistakes import ARRAYS_OF_TABLES
 from quorate.families.windows.readers.key import Shape
 from quorate.families.windows.readers.keys import KEYS
+from quorate.inputs.loading import read_inputs
+from quorate.inputs.project import SCHEMA
 from tests.cli.running import posix_only
 from tests.families.corosync.clusters import FFSPLIT, LMS, cluster, status, text, write
 
@@ -176,13 +176,13 @@ def test_a_conf_and_its_status_are_one_cluster_and_differences_are_warned_of(tmp
     conf, saved, other = write(tmp_path, 3), tmp_path / "s.txt", tmp_path / "other.txt"
     saved.write_text(status((1, 1), 2), encoding="utf-8")
     other.write_text(status().replace("lab", "shop"), encoding="utf-8")
-    lab, shop = load_all([saved, other, conf])
+    lab, shop = read_inputs([saved, other, conf]).loaded
     assert (lab.config, shop.config.name) == (cluster(3), "shop")
     assert lab.arguments == f'"{conf}" "{saved}"'
     kinds = {note.kind: note.text for note in lab.notes}
     golden(kinds[NoteKind.NOW])
     golden(kinds[NoteKind.WARNING])
-    assert len(load_all([conf, write(tmp_path / "second", 3)])) == 2
+    assert len(read_inputs([conf, write(tmp_path / "second", 3)]).loaded) == 2
 
 
 @pytest.mark.parametrize(

@@ -4,6 +4,7 @@ import pytest
 
 import quorate
 from benchmarks.databases import written
+from quorate.inputs.arguments import read_as_one
 
 
 @pytest.fixture
@@ -20,7 +21,7 @@ def folder(tmp_path):
 
 @pytest.fixture
 def load(folder):
-    return lambda files: quorate.load(folder(files))
+    return lambda files: read_as_one([folder(files)])
 
 
 @pytest.fixture

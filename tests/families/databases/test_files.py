@@ -8,13 +8,12 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 import quorate
 from benchmarks.databases import member_list, written
-from quorate.analysis.discovery.search import Scan
 from quorate.families.deployment.storage import is_in_memory
+from quorate.inputs.search import Scan
 from tests.cli import running
 from tests.families.databases import test_etcd, test_sentinel
 from tests.families.databases.inputs import PATRONI, SENTINEL, added, listing, objections, swapped

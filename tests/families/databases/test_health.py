@@ -9,10 +9,10 @@ import re
 import pytest
 
 from benchmarks.databases import member_list
-from quorate.analysis.discovery.search import Scan
-from quorate.analysis.inputs import read_inputs
-from quorate.analysis.present_state import snapshot_of
 from quorate.errors import InputError
+from quorate.inputs.loading import read_inputs
+from quorate.inputs.present_state import snapshot_of
+from quorate.inputs.search import Scan
 from tests.families.databases.inputs import PATRONI, SENTINEL, added, conditions, notes
 from tests.families.edited import TESTS, example, fixture
 from tests.families.health_outputs import service

@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 import quorate
-from quorate.analysis.present_state import with_state
 from quorate.families.sentinel.settings import export_script
+from quorate.inputs.present_state import with_state
 from tests.cli.running import posix_only
 from tests.families.databases.inputs import SENTINEL, added, notes, objections, swapped, unknown
 from tests.families.databases.test_sentinel import output, rewritten

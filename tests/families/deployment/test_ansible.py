@@ -3,7 +3,7 @@
 import pytest
 
 import quorate
-from quorate.analysis.inputs import read_inputs
+from quorate.inputs.loading import read_inputs
 from tests.families.databases.inputs import (
     PATRONI,
     added,

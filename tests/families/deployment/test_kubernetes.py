@@ -10,11 +10,12 @@ from click.testing import CliRunner
 
 from benchmarks.databases import member_list, written
 from benchmarks.kubernetes import dump, etcd_container, node, pod
-from quorate.analysis.discovery.loading import load
 from quorate.cli import main
 from quorate.errors import InputError
 from quorate.families.deployment.kubernetes.nodes import REQUIRED
 from quorate.families.deployment.kubernetes.objects import HOSTNAME, ZONE
+from quorate.inputs.arguments import read_as_one
+from quorate.inputs.loading import load
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 
@@ -86,7 +87,7 @@ def running(namespace="apps", machines="012"):
 def read(tmp_path):
     def loaded(*objects, files=None):
         manifest = {"all.yaml": yaml.safe_dump_all(objects)} if objects else {}
-        return load(written(tmp_path, manifest | (files or {})))
+        return read_as_one([written(tmp_path, manifest | (files or {}))])
 
     return loaded
 

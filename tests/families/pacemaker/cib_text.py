@@ -1,6 +1,5 @@
 """Reads a Pacemaker cluster from a text instead of a file."""
 
-from quorate.checker.family import head_of
 from quorate.checker.files import read_text, shown
 from quorate.families.pacemaker.readers.files import cluster_of
 from quorate.families.pacemaker.readers.pasted import Parts
@@ -11,5 +10,5 @@ def read_cib(text, form="xml", source="cib.xml", name="cluster", *, others=(), s
     parts = Parts()
     parts.add(text, source, form)
     for path in others:
-        parts.add(read_text(path), shown(path), form_of(path, head_of(path)))
+        parts.add(read_text(path), shown(path), form_of(path))
     return cluster_of(parts, source, name, supplement)

@@ -3,7 +3,7 @@
 import pytest
 
 import quorate
-from quorate.analysis.discovery.loading import load_together
+from quorate.inputs.arguments import read_as_one
 from tests.families.pacemaker.test_scripts import BAN, BASE
 
 COLD = BASE.replace(" --start", "")
@@ -72,7 +72,7 @@ def test_links_are_counted(script, nodes, links):
 def test_listed_nodes_get_the_same_fencing_as_nodes_that_join(script, tmp_path, nodes):
     (settings := tmp_path / "nodes.toml").write_text(f"nodes = {[*nodes]}", encoding="utf-8")
     init = "ssh a crm cluster init -y -s /dev/sdc\n"
-    listed = load_together([script(init)], settings).config
+    listed = read_as_one([script(init)], settings).config
     joined = quorate.load(script(init + on(nodes[1:], "crm cluster join -y -c a"))).config
     assert listed.devices == joined.devices
     assert bool(listed.devices[0].max_delay) == (nodes == "ab")

@@ -8,8 +8,7 @@ import pytest
 
 from quorate.families.pacemaker.settings import CLUSTER_OPTIONS, XML, names_read
 from tests.families.pacemaker.cib_text import read_cib
-from tests.families.pacemaker.test_readers import XML as SHOP
-from tests.families.pacemaker.test_readers import crm
+from tests.families.pacemaker.test_readers import XML as SHOP, crm
 
 DAEMONS = [Path(folder, "pacemaker") for folder in ("/usr/lib", "/usr/libexec")]
 SCHEMAS = Path("/usr/share/pacemaker")

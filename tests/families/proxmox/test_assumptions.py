@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 import quorate
-from quorate.analysis.discovery.loading import load
 from quorate.families.proxmox.family import Proxmox
+from quorate.inputs.loading import load
 from tests.cli.running import posix_only
 from tests.families.proxmox.folders import FILES, STATUS, STORAGE, exported, read, unknown, write
 

@@ -5,8 +5,9 @@ import textwrap
 
 import pytest
 
-from quorate.analysis.discovery.loading import load, load_all
 from quorate.errors import InputError
+from quorate.inputs.arguments import read_as_one
+from quorate.inputs.loading import load, read_inputs
 from tests.families.proxmox.folders import FILES, STATUS, STORAGE, read, unknown, write
 
 BACK = "comes-back-after-crash of vm:200"
@@ -59,7 +60,7 @@ def terminal(changes=None, prompt="root@oak:~# "):
 
 
 def pasted(tmp_path, text):
-    return load(write(tmp_path, {"paste.txt": text}, {}) / "paste.txt")
+    return read_as_one([write(tmp_path, {"paste.txt": text}, {}) / "paste.txt"])
 
 
 @pytest.mark.slow
@@ -155,7 +156,7 @@ def test_texts_of_two_nodes_are_one_cluster_and_another_name_is_another(tmp_path
         "pine.txt": f"root@pine:~# qm config 201\nscsi0: nas:a\n# pvecm status\n{STATUS}",
         "other.txt": terminal().replace("wood", "field"),
     }
-    first, second = load_all([write(tmp_path, files, {}) / name for name in files])
+    first, second = read_inputs([write(tmp_path, files, {}) / name for name in files]).loaded
     assert (first.config.guest["vm:201"].node, unknown(first)) == ("pine", {})
     assert second.config.name == "field"
 
@@ -294,10 +295,10 @@ def test_a_folder_of_pastes_is_one_cluster_and_names_what_it_does_not_read(tmp_p
     assert (loaded.config.guest["vm:200"].storages, unknown(loaded)) == (("nas",), {})
     loaded = load(write(tmp_path / "two", {}, {"a.txt": terminal(), "b.txt": "scsi1: thin:a\n"}))
     assert "b.txt" in unknown(loaded)[BACK]
-    assert len(load_all([tmp_path / "one", tmp_path / "two"])) == 2
+    assert len(read_inputs([tmp_path / "one", tmp_path / "two"]).loaded) == 2
 
 
 def test_a_paste_that_is_named_counts_in_place_of_the_file_of_the_folder(tmp_path):
     write(tmp_path, {"new.txt": "root@oak:~# qm config 200\nscsi0: thin:a\n"}, {})
-    (loaded,) = load_all([write(tmp_path / "pve"), tmp_path / "new.txt"])
+    (loaded,) = read_inputs([write(tmp_path / "pve"), tmp_path / "new.txt"]).loaded
     assert loaded.config.guest["vm:200"].storages == ("thin",)

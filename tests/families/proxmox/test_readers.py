@@ -11,13 +11,13 @@ import pytest
 
 import quorate
 from quorate.analysis.audit import AuditStore
-from quorate.analysis.discovery.loading import load, load_all
-from quorate.analysis.discovery.search import Scan
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.proxmox.config import Ceph, Guest, NodeRule, Pool, Replication, ResourceRule
 from quorate.families.proxmox.family import Proxmox
 from quorate.families.proxmox.rules import with_dropped
+from quorate.inputs.loading import load, read_inputs
+from quorate.inputs.search import Scan
 from tests.families.proxmox.folders import (
     FILES,
     NODES,
@@ -508,7 +508,7 @@ def test_no_secret_is_in_a_stored_scenario_or_a_diff(tmp_path):
 
 def test_a_folder_and_a_status_are_one_cluster_and_its_corosync_conf_is_another(tmp_path, golden):
     folder, status = write(tmp_path / "pve"), write(tmp_path, {"s.txt": STATUS}, {}) / "s.txt"
-    (loaded,) = load_all([status, folder])
+    (loaded,) = read_inputs([status, folder]).loaded
     assert loaded.family.name == "proxmox"
     golden([note.text for note in loaded.notes])
     assert load(folder / "corosync.conf").family.name == "corosync"

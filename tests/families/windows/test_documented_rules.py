@@ -8,8 +8,7 @@ import pytest
 import quorate
 from quorate.checker.parallel.run import Limits
 from tests.families.windows.supported_designs import ON_VOLUME, THREE, on_instances, serving
-from tests.families.windows.what_if.clusters import cluster_file as cluster
-from tests.families.windows.what_if.clusters import summaries
+from tests.families.windows.what_if.clusters import cluster_file as cluster, summaries
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 

@@ -6,10 +6,10 @@ import pytest
 
 import quorate
 from quorate.analysis.check import check_inputs
-from quorate.analysis.inputs import Inputs, read_one
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
 from quorate.errors import InputError
+from quorate.inputs.loading import Inputs, read_one
 from tests.families.windows.ordinary_designs import ALL_MISTAKES, design, design_with
 from tests.sweeping import more
 

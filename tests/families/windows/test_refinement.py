@@ -9,8 +9,7 @@ from unittest.mock import patch
 
 import pytest
 import z3
-from hypothesis import HealthCheck, given
-from hypothesis import strategies as st
+from hypothesis import HealthCheck, given, strategies as st
 
 from quorate.families.windows.config import (
     Cluster,

@@ -1,8 +1,7 @@
 """Every promise that a file writes is asked, and the loss of the only site is none."""
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.checker.claim import Expectation
 from quorate.checker.deciding.batch import decide_batch

@@ -14,8 +14,7 @@ from quorate.checker.results import Mark
 from quorate.drawing.looks import Look
 from quorate.report.faults import steps_of
 from quorate.report.html.replays import FixResult, Replay
-from quorate.report.html.review import MAP_SECONDS
-from quorate.report.html.review import page as page_of
+from quorate.report.html.review import MAP_SECONDS, page as page_of
 from tests.report.html.mapped import EXAMPLES, reviewed, what_if
 from tests.report.html.test_page_in_a_browser import browser
 from tests.sweeping import one_in

@@ -5,8 +5,7 @@ import textwrap
 from random import Random
 
 import pytest
-from hypothesis import given, note, reject
-from hypothesis import strategies as st
+from hypothesis import given, note, reject, strategies as st
 
 from quorate.errors import InputError
 from tests.spec.compiler.agreement import Agreement

@@ -11,8 +11,7 @@ import quorate as q
 from quorate.checker.selection import Selection
 from quorate.errors import InputError
 from quorate.spec import types
-from quorate.spec.compiler import cache as method_cache
-from quorate.spec.compiler import compile_spec
+from quorate.spec.compiler import cache as method_cache, compile_spec
 from quorate.spec.instance import MISSING, SpecInstance
 from tests.sweeping import one_in
 

@@ -9,7 +9,6 @@ from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
 import quorate as q
-from quorate.analysis.inputs import read_inputs
 from quorate.checker.claim import Expectation
 from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.parallel.run import InProcessLimits
@@ -18,6 +17,7 @@ from quorate.checker.selection import Selection
 from quorate.checker.specs import python_checker
 from quorate.checker.specs.files import Settings
 from quorate.checker.specs.other_sizes import sizes_of
+from quorate.inputs.loading import read_inputs
 from tests.spec.fuzzing.reference.properties import verdicts
 from tests.spec.fuzzing.reference.search import Graph
 from tests.spec.fuzzing.reference.values import fingerprint

@@ -2,8 +2,7 @@
 
 import re
 
-from hypothesis import assume
-from hypothesis import strategies as st
+from hypothesis import assume, strategies as st
 
 from tests.spec.fuzzing.claims import Claims
 from tests.spec.fuzzing.comparison import explore

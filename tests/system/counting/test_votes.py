@@ -4,8 +4,7 @@ from itertools import product
 
 import pytest
 import z3
-from hypothesis import given, settings
-from hypothesis import strategies as st
+from hypothesis import given, settings, strategies as st
 
 from quorate.evidence.certificates.solvers import CVC5, recheck
 from quorate.evidence.invariants import claim_obligations, theorem_obligations

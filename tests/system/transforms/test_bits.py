@@ -2,8 +2,7 @@
 
 import pytest
 import z3
-from hypothesis import HealthCheck, given
-from hypothesis import strategies as st
+from hypothesis import HealthCheck, given, strategies as st
 
 from quorate.system import Bits, Definition, Integer, Variable
 from quorate.system.evaluate import evaluator

@@ -5,10 +5,14 @@ import pytest
 from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc, induction
 from quorate.evidence.replay import replay_refutation
-from quorate.families.windows.config import Cluster as AnyCluster
-from quorate.families.windows.config import FailbackPolicy, Group, Resource, Window
-from quorate.families.windows.groups import Assumptions as GroupAssumptions
-from quorate.families.windows.groups import Mutant as GroupMutant
+from quorate.families.windows.config import (
+    Cluster as AnyCluster,
+    FailbackPolicy,
+    Group,
+    Resource,
+    Window,
+)
+from quorate.families.windows.groups import Assumptions as GroupAssumptions, Mutant as GroupMutant
 from quorate.families.windows.groups.claims import progress_properties as endings
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.membership import Membership, Mutant

@@ -2,8 +2,7 @@
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.evidence.invariants import opaque
 

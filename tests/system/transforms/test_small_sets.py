@@ -5,8 +5,7 @@ from functools import reduce
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.system.counting.sets import has
 from quorate.system.transforms.small_sets import AmongFew

@@ -10,14 +10,8 @@ from itertools import filterfalse
 from pathlib import Path
 from typing import Any
 
+from quorate.analysis.changes.own_files import changed_unread_files
 from quorate.analysis.changes.repository_change import RepositoryChange
-from quorate.analysis.discovery.footprint import contents
-from quorate.analysis.discovery.found import Found
-from quorate.analysis.discovery.influence import affected_by, kustomized, lines_for
-from quorate.analysis.discovery.loading import PROJECT_FILE
-from quorate.analysis.discovery.project import Omission, Project
-from quorate.analysis.discovery.survey import Survey
-from quorate.analysis.discovery.unclaimed import MAY_CHANGE
 from quorate.checker.candidates import (
     has_cluster_word,
     is_candidate,
@@ -31,12 +25,21 @@ from quorate.checker.family import Loaded
 from quorate.checker.notes import UnreadLine
 from quorate.checker.results import Mark
 from quorate.errors import Place
+from quorate.families.deployment.footprint import kustomized
 from quorate.families.deployment.recognition import all_below
 from quorate.families.kit.unread_text import code_in
+from quorate.inputs.footprint import contents
+from quorate.inputs.found import Found
+from quorate.inputs.influence import affected_by, lines_for
+from quorate.inputs.paths import PROJECT_FILE
+from quorate.inputs.project import Omission, Project
+from quorate.inputs.survey import Survey
+from quorate.inputs.unclaimed import MAY_CHANGE
 from quorate.report.comparison import ClusterChange, Regression
 from quorate.report.coverage import Gap
 
 _STOPPED = "it no longer acts on the cluster as before, and the effect is unknown"
+_NOT_READ = "it has changed and belongs to this cluster, but quorate cannot read it; review it"
 _LINE_REMOVED = "its removal may change a cluster; check an export of the result"
 
 
@@ -46,14 +49,33 @@ class CoverageChange(RepositoryChange):
 
     def with_doubts(self, change: ClusterChange, cluster: Loaded[Any]) -> ClusterChange:
         """Make a cluster's change unknown if a new or edited file acts on it, but is not read."""
+        gaps = (*self._new_gaps, *self._changed_code, *self._withdrawn)
+        own = {gap.path: gap for gap in gaps if cluster.source in gap.acts_on}
+        # One reason to stop at a file is enough.
+        known = {
+            *own,
+            *(Path(one.place.source) for one in change.regressions if one.mark is Mark.UNKNOWN),
+        }
+        own |= {
+            path: Gap(path, _NOT_READ, stops_check=True)
+            for path in self._unread(cluster)
+            if path not in known
+        }
         doubts = (
             Regression(
                 Mark.UNKNOWN, "", str(gap.place), gap.warning, gap.first_line, kind=str(gap.place)
             )
-            for gap in (*self._new_gaps, *self._changed_code, *self._withdrawn)
-            if cluster.source in gap.acts_on
+            for gap in own.values()
         )
         return replace(change, regressions=[*change.regressions, *doubts])
+
+    def _unread(self, cluster: Loaded[Any]) -> Iterator[Path]:
+        project = self.head.project
+        for old, new in self.pairs:
+            if cluster.source in self._successors([old.source]):
+                for path in changed_unread_files(self.base, old, self.head, new):
+                    if not (self._is_declared(path) or (project and project.unchecked_lines(path))):
+                        yield path
 
     @property
     def all_gaps(self) -> list[Gap]:

@@ -4,23 +4,21 @@ The readers record each setting that they look up. The harmless ones are removed
 both revisions, and everything that remains must be equal.
 """
 
-import os
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.discovery.footprint import cluster_contents, files_of
-from quorate.analysis.discovery.found import settings_text
-from quorate.analysis.discovery.loading import load_together
 from quorate.checker.family import Loaded
-from quorate.checker.files import recording_reads
 from quorate.checker.selection import Selection
 from quorate.errors import InputError
 from quorate.families.kit.settings import NESTED_VALUE, Lookup, recording_lookups
+from quorate.inputs.arguments import read_as_one
+from quorate.inputs.footprint import cluster_contents, files_of
+from quorate.inputs.found import settings_text
 
 _PASSWORD = re.compile(
     r"""(?ix)
@@ -64,12 +62,8 @@ class Inventory:
     @classmethod
     def of(cls, loaded: Loaded[Any]) -> Inventory:
         sources = [loaded.source, *loaded.others]
-        # A pipe cannot be read again. Without lookups, no setting counts as harmless.
-        with recording_lookups() as lookups, recording_reads() as paths, suppress(InputError):
-            if not any(Path(source).is_fifo() for source in (*sources, loaded.supplement or "")):
-                load_together(sources, loaded.supplement)
-        files = loaded.files_read or frozenset(Path(os.path.normpath(path)) for path in paths)
-        loaded = replace(loaded, files_read=files)
+        with recording_lookups() as lookups, suppress(InputError):
+            read_as_one(sources, loaded.supplement)
         return cls(reading(loaded), files_of(loaded), cluster_contents(loaded), lookups)
 
     def significant_changes(self, other: Inventory) -> list[Path] | None:

@@ -13,11 +13,11 @@ from tempfile import TemporaryDirectory
 from types import MappingProxyType
 from typing import Any
 
-from quorate.analysis.discovery.footprint import files_of, folder_of
-from quorate.analysis.discovery.loading import load_together
 from quorate.checker.family import Loaded
-from quorate.checker.files import read_text
 from quorate.errors import InputError, Place
+from quorate.files.folder import SourceFolder, read_text
+from quorate.inputs.arguments import read_as_one
+from quorate.inputs.footprint import files_of, folder_of
 
 MOST_READINGS = 60
 """A cluster is read again without at most this many of its changes."""
@@ -72,7 +72,7 @@ def with_new_names(text: str, renamed: Mapping[str, str]) -> str:
 @contextmanager
 def without(hunk: Hunk, after: Loaded[Any]) -> Iterator[Loaded[Any] | None]:
     """Read a copy of the cluster without one change. Yield None if the copy is not valid."""
-    with TemporaryDirectory() as folder:
+    with TemporaryDirectory() as folder, SourceFolder().in_use():
 
         def copy_of(path: str | Path) -> Path:
             return Path(folder, *Path(os.path.abspath(path)).parts[1:])
@@ -87,7 +87,7 @@ def without(hunk: Hunk, after: Loaded[Any]) -> Iterator[Loaded[Any] | None]:
                     copy_of(file).write_text("\n".join(hunk.undone), encoding="utf-8")
             settings = copy_of(after.supplement) if after.supplement else None
             paths = [*map(copy_of, (after.source, *after.others))]
-            loaded = load_together(paths, settings if settings and settings.exists() else None)
+            loaded = read_as_one(paths, settings if settings and settings.exists() else None)
         yield loaded
 
 

@@ -8,23 +8,23 @@ from itertools import product
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.discovery.footprint import contents, relevant_paths
-from quorate.analysis.discovery.found import Found, nodes_of
-from quorate.analysis.discovery.loading import load_with_settings
-from quorate.analysis.discovery.project import Project
-from quorate.analysis.discovery.search import Scan
-from quorate.analysis.discovery.survey import (
+from quorate.checker.candidates import has_cluster_word, is_document
+from quorate.checker.family import ConfigFile, Loaded
+from quorate.checker.results import Mark
+from quorate.errors import InputError, Place
+from quorate.inputs.arguments import read_as_one
+from quorate.inputs.footprint import contents, relevant_paths
+from quorate.inputs.found import Found, nodes_of
+from quorate.inputs.listed import (
     MissingFileError,
-    Survey,
     anchor_of,
     is_declared_unchecked,
     listed,
     unlisted,
 )
-from quorate.checker.candidates import has_cluster_word, is_document
-from quorate.checker.family import ConfigFile, Loaded
-from quorate.checker.results import Mark
-from quorate.errors import InputError, Place
+from quorate.inputs.project import Project
+from quorate.inputs.search import Scan
+from quorate.inputs.survey import Survey
 from quorate.report.comparison import ClusterChange, Regression
 from quorate.report.coverage import Gap
 
@@ -58,7 +58,7 @@ def with_ignored(base: Survey, head: Survey) -> Survey:
     ignored = (
         path for path in paths if path.exists() and any(map(tree.skips, (path, *path.parents)))
     )
-    found = (Found("", ConfigFile(path), partial(load_with_settings, [path])) for path in ignored)
+    found = (Found("", ConfigFile(path), partial(read_as_one, [path])) for path in ignored)
     return replace(base, clusters=[*base.clusters, *found])
 
 

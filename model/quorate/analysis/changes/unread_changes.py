@@ -4,7 +4,6 @@ Equal results mean nothing if the change lies in a part that no reader understoo
 unknown, unless the readers' tables show that it is harmless.
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -15,10 +14,6 @@ from typing import Any
 from quorate.analysis.changes.harmless_changes import Inventory, reading
 from quorate.analysis.changes.hunks import MOST_READINGS, hunks, without
 from quorate.analysis.changes.revision import Revision
-from quorate.analysis.discovery.footprint import cluster_contents, named_by
-from quorate.analysis.discovery.found import settings_text
-from quorate.analysis.discovery.influence import is_script
-from quorate.checker.candidates import has_cluster_word
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
 from quorate.checker.note_types import (
@@ -32,12 +27,11 @@ from quorate.checker.note_types import (
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Mark
 from quorate.errors import Place
-from quorate.families.deployment.recognition import text_of
 from quorate.families.kit.settings import Lookup
+from quorate.inputs.footprint import cluster_contents
+from quorate.inputs.found import settings_text
 from quorate.report.comparison import Regression
 from quorate.report.text.results import some
-
-_STARTS_MEMBER = re.compile(r"(?m)^\s*+(?:exec )?\S*(?:(?:redis|valkey)-se\w+|patroni|etcd) ")
 
 
 def with_unread_changes(
@@ -56,7 +50,6 @@ def with_unread_changes(
         if doubts:
             return [*certain, *(_blaming(doubt, files, new) for doubt in doubts)]
         unread = chain(
-            _unread_files(files, new),
             _unread_lines(old, new, new_inventory),
             _skipped_parts(old_inventory.lookups, new_inventory.lookups, new),
         )
@@ -107,16 +100,6 @@ def _reports_unread(note: Note, declared: NoteType) -> bool:
 def _blaming(doubt: Regression, files: Sequence[Path], new: Loaded[Any]) -> Regression:
     names = some([str(Place.of(file).relative()) for file in files or [Path(new.source)]])
     return replace(doubt, text=f"{doubt.text} The change to {names} is not known to be harmless.")
-
-
-def _unread_files(changed: Sequence[Path], new: Loaded[Any]) -> Iterator[Regression]:
-    """Yield the files that no reader follows, but that the cluster uses or is started by."""
-    named = named_by(new)
-    for file in sorted({*changed} - new.files_read):
-        is_drbd = file.suffix == ".res"
-        is_used = file in named and (is_script(file) or has_cluster_word(file) or is_drbd)
-        if is_used or (is_script(file) and _STARTS_MEMBER.search(text_of(file))):
-            yield _not_understood(Place.of(file))
 
 
 def _skipped_parts(

@@ -8,9 +8,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.files import plain, read_text
 from quorate.checker.specs.files import MOST_MEMBERS
 from quorate.errors import InputError, Place
+from quorate.files.decoding import plain
+from quorate.files.folder import read_text
 from quorate.files.outputs import SEAL_KEY
 from quorate.spec.choices import is_pick, parameters_in, picks_in
 from quorate.spec.history import HISTORY_TYPE
@@ -154,7 +155,6 @@ def _parsed(text: str, place: Place) -> Any:
 
 
 def _records(text: str, file: Place, instance: SpecInstance) -> Iterator[tuple[Place, Any]]:
-    text = plain(text).replace("\ufeff", "")
     if re.match(r"\s*\{", text) and re.search(r'"states"\s*:\s*\[', text) and '"vars"' in text:
         yield from _itf_records(_parsed(text, file), file, instance)
         return

@@ -8,15 +8,14 @@ from functools import cache
 from pathlib import Path
 
 from quorate.checker.candidates import is_candidate, is_unrelated_name
-from quorate.checker.family import head_of
-from quorate.checker.files import beginning, own_names
 from quorate.checker.installed import families
-from quorate.families.corosync.recognition import (
+from quorate.checker.listing import own_names
+from quorate.families.corosync.forms import (
     is_conf,
     is_status,
     shows_state,
+    telling_text,
     texts_in,
-    with_rest,
 )
 from quorate.families.kit.health.recognition import may_be_output, resembles_status
 
@@ -94,8 +93,7 @@ def _subfolders(folder: Path, top: Path) -> Iterator[Path]:
 
 def _text(path: Path) -> str:
     is_read = may_be_output(path) or path.name == "corosync.conf"
-    head = with_rest(path, head_of(path)) if is_read and not _leads_to_keys(path) else b""
-    return beginning(head, len(head))
+    return telling_text(path) if is_read and not _leads_to_keys(path) else ""
 
 
 def _leads_to_keys(path: Path) -> bool:
@@ -103,13 +101,12 @@ def _leads_to_keys(path: Path) -> bool:
 
 
 def _has_conf(path: Path) -> bool:
-    return is_conf(path, _text(path).encode("utf-8", "replace"))
+    return is_conf(path, _text(path))
 
 
 def _members(path: Path) -> list[str]:
     text = _text(path)
-    content = text.encode("utf-8", "replace")
-    return _MEMBER.findall(text) if is_conf(path, content) or is_status(content) else []
+    return _MEMBER.findall(text) if is_conf(path, text) or is_status(text) else []
 
 
 def _is_unknown_status(path: Path) -> bool:

@@ -11,7 +11,6 @@ from itertools import islice
 from pathlib import Path, PurePosixPath
 
 from quorate.checker.candidates import is_document, is_inert
-from quorate.checker.files import exported_text, first_bytes, read_bytes, shown
 from quorate.checker.notes import Note, NoteKind, UnreadLine, unread_note
 from quorate.errors import InputError, Place, input_arguments
 from quorate.families.deployment.assembly import Assembly
@@ -27,7 +26,6 @@ from quorate.families.deployment.doubts import (
 from quorate.families.deployment.export import HEADING, export_command
 from quorate.families.deployment.hosts import TOP, Process
 from quorate.families.deployment.recognition import (
-    MOST_BYTES,
     MOST_FILES,
     PASTED,
     STATUS_PAGES,
@@ -47,7 +45,7 @@ from quorate.families.deployment.relevance import (
     may_be_status,
     terms_of_deployment,
 )
-from quorate.families.deployment.sources import Source, entry_points, source_of, sources
+from quorate.families.deployment.sources import LIMIT, Source, entry_points, source_of, sources
 from quorate.families.deployment.values import NOT_YAML, Value
 from quorate.families.kit.cluster import Cluster
 from quorate.families.kit.databases.family import Database
@@ -56,6 +54,8 @@ from quorate.families.kit.machines import host_of
 from quorate.families.kit.supplement import Table
 from quorate.families.kit.terminal import outputs_in
 from quorate.families.kit.unread_text import is_program, lines_in, lines_in_file, terms_of
+from quorate.files.folder import read_text
+from quorate.files.source import shown
 from quorate.text import LISTED, abridged, enumerated
 
 __all__ = ["ALL", "DATA", "SUBFOLDERS", "SURVIVAL", "WRITES", "Claims", "Reading", "Text"]
@@ -427,12 +427,7 @@ def _real(path: Path) -> Path:
 
 def _read(path: Path) -> str:
     source = source_of(text_of(path))
-    most = source.most_bytes if source else MOST_BYTES
-    if source and source.smaller and len(first_bytes(path, most + 1)) > most:
-        raise InputError(
-            f"this file is longer than {most >> 20} MiB; {source.smaller}", shown(path)
-        )
-    return exported_text(read_bytes(path, most), shown(path)).replace("\r\n", "\n")
+    return read_text(path, source.limit if source else LIMIT)
 
 
 def _homes(files: Sequence[Path], root: Path, prefix: str = "") -> dict[Path, str]:

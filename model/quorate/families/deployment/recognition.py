@@ -5,24 +5,18 @@ host. Every command loads this module, so it imports no reader.
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
-from functools import cache
+from functools import cache, lru_cache
 from itertools import filterfalse, islice
 from pathlib import Path
 from typing import ClassVar
 
-from quorate.checker.family import ConfigFile, Recogniser
-from quorate.checker.files import (
-    beginning,
-    first_bytes,
-    is_standard_input,
-    once_per_text,
-    own_names,
-)
-from quorate.errors import InputError
-from quorate.families.deployment.sources import Source, entry_points, source_of, sources
+from quorate.checker.family import ConfigFile
+from quorate.checker.listing import own_names
+from quorate.families.deployment.sources import MOST_TEXTS, Source, entry_points, source_of, sources
+from quorate.families.kit.recognition import BuiltInFiles
+from quorate.files.folder import peek
 
-MOST_FILES, MOST_LEVELS, MOST_BYTES = 500, 12, 1024 * 1024
+MOST_FILES, MOST_LEVELS = 500, 12
 COMPOSE = "compose"
 PASTED = {"", ".txt", ".log", ".out"}
 """The suffixes of files that may be terminal transcripts."""
@@ -37,10 +31,10 @@ _ETCD_COMMAND = re.compile(r"(?m)^(?:exec )?(?:[\w/.-]{0,200}/)?etcd\s.*--initia
 _PLAYBOOK = re.compile(r"(?m)^- (?:name|hosts):")
 
 
-def files_below(folder: Path, levels: int = MOST_LEVELS) -> Iterator[Path]:
+def files_below(folder: Path) -> Iterator[Path]:
     """Like `all_below`, but only the files that may have settings or saved output."""
     suffixes = _SUFFIXES.union(*(source.suffixes for source in sources()))
-    for path in all_below(folder, levels):
+    for path in all_below(folder):
         has_settings = path.suffix.lower() in suffixes or _starts_one_member(path)
         has_settings |= path.name in STATUS_PAGES
         if os.path.isdir(path) or (has_settings and os.path.isfile(path)):
@@ -78,17 +72,11 @@ def are_of_several_hosts(paths: Sequence[Path]) -> bool:
 
 
 def text_of(path: Path) -> str:
-    """Read a file for recognition without raising. Settings may follow pages of comments."""
-    if is_standard_input(path):
-        with suppress(InputError):
-            return beginning(first_bytes(path, MOST_BYTES // 4), MOST_BYTES)
-    elif (path.suffix.lower() not in _NEVER or path.name in STATUS_PAGES) and os.path.isfile(path):
-        with suppress(OSError), path.open("rb") as file:
-            return beginning(file.read(MOST_BYTES // 4), MOST_BYTES)
-    return ""
+    """Return the beginning of a file, unless its kind is never part of a database."""
+    return peek(path).head if path.suffix.lower() not in _NEVER or path.name in STATUS_PAGES else ""
 
 
-class DatabaseFiles(Recogniser):
+class DatabaseFiles(BuiltInFiles):
     """Recognises a family's files by patterns that match after a line's indentation."""
 
     product: ClassVar[str] = ""
@@ -107,6 +95,8 @@ class DatabaseFiles(Recogniser):
     """For each program, the kinds of text that describe one of its processes on a host."""
     identities: ClassVar[Sequence[str]]
     """Patterns whose first group is the same in all files of one cluster."""
+    has_separate_sites: ClassVar[bool] = False
+    """Whether the sites of a cluster need not mention each other's members."""
 
     def kind_of(self, text: str) -> str:
         if (source := source_of(text)) and (self.product or source.kind == COMPOSE):
@@ -210,4 +200,4 @@ def _line_patterns(pattern: str) -> tuple[re.Pattern[str], re.Pattern[str]]:
 def _first_sign(recogniser: type[DatabaseFiles]) -> Callable[[str], str]:
     """Return a function that finds the kind of a text, or an empty string."""
     signs = recogniser.signs.items()
-    return once_per_text(lambda text: next((k for k, sign in signs if _line(sign, text)), ""))
+    return lru_cache(MOST_TEXTS)(lambda text: next((k for k, s in signs if _line(s, text)), ""))

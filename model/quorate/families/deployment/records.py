@@ -11,11 +11,11 @@ from hashlib import sha256
 from pathlib import Path, PurePosixPath
 from typing import Literal, Self
 
-from quorate.checker.files import shown
 from quorate.errors import Place
 from quorate.families.deployment.values import Value
 from quorate.families.kit.scheduling import Scheduling
 from quorate.families.kit.settings import Version
+from quorate.files.source import shown
 
 type Program = Literal[
     "etcd", "patroni", "redis", "sentinel", "consul", "zookeeper", "patroni_raft_controller"

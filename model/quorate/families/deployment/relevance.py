@@ -5,11 +5,11 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
-from quorate.checker.candidates import TOOLS, is_document, is_inert, is_named_after_other_program
-from quorate.checker.files import beginning, first_bytes
+from quorate.checker.candidates import TOOLS, is_document, is_inert
 from quorate.families.deployment.recognition import text_of
 from quorate.families.kit.empty_files import is_failed_output
 from quorate.families.kit.unread_text import Terms, is_own_text
+from quorate.files.folder import peek
 
 _SKIMMED, _MENTIONS = 16 * 1024, 3
 
@@ -37,12 +37,6 @@ HEALTH_COMMAND = re.compile(
 )
 """Matches a command that always prints something about a healthy cluster, unless redirected."""
 
-_PROXY_FILE = re.compile(r".*[.-](?:cfg|conf|ini)(?:\.\w+)?")
-_PROXY_TEXT = re.compile(
-    r"(?m)^(?:\[(?:pgbouncer|databases)\]|vrrp_(?:instance|script) |(?:front|back)end [\w-]"
-    r"|listen [\w-]++\s++(?:bind|mode|option) )"
-)
-_CLIENT = re.compile(r"(?:redis|valkey)-cli|patronictl|etcdctl")
 _OVERLAY = re.compile(r"(?i)kustomization(?:\.ya?ml)?|.*(?:override|patch).*\.(?:ya?ml|json)")
 _HOSTS_LINE = re.compile(r"(?!127\.)(\d++(?:\.\d++){3})\s++([\w-]++)[\w.-]*+(?:\s++\2)?")
 _STATUS_NAME = re.compile(
@@ -61,16 +55,6 @@ _CHANGES_MEMBERS = (
 _FAILURES = r"connection refused|no route to host|CrashLoopBackOff|\bunhealthy\b"
 _KEYWORDS = r"scale|patch|ufw|iptables|firewall-cmd|refused|route|crashloop|unhealthy|\$"
 """Each of those commands and failures has one of these words, unless a variable supplies it."""
-
-
-def configures_other_program(path: Path) -> bool:
-    """Whether the file has the settings of a proxy, a monitoring tool or the like."""
-    name = path.name.lower()
-    if _CLIENT.search(text_of(path)) and CHANGES_SETTINGS.search(text_of(path)):
-        return False
-    if is_named_after_other_program(path):
-        return True
-    return bool(_PROXY_FILE.fullmatch(name) and _PROXY_TEXT.search(text_of(path)))
 
 
 def is_named_as_status(path: Path) -> bool:
@@ -111,7 +95,7 @@ def is_overlay(path: Path) -> bool:
 
 def family_mentioned(paths: Iterable[Path]) -> str:
     """Return the database family that the files keep mentioning, or an empty string."""
-    text = " ".join(beginning(first_bytes(path, _SKIMMED), _SKIMMED) for path in paths).lower()
+    text = " ".join(peek(path).head[:_SKIMMED] for path in paths).lower()
     if re.search("pacemaker|corosync|proxmox", text):
         return ""
     # Patroni comes first, because its files also mention etcd.

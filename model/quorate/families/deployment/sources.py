@@ -5,17 +5,20 @@ Every command loads this module and each source's recogniser, so they import no 
 
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Mapping, Sequence
-from functools import cache
+from functools import cache, lru_cache
 from importlib import import_module
 from pathlib import Path
 from typing import ClassVar, Protocol
 
-from quorate.checker.files import once_per_text
 from quorate.errors import InputError
+from quorate.files.source import Limit
 lazy from quorate.families.deployment.records import Text
 
 _PACKAGES: tuple[str, ...] = ("exported", "kubernetes", "compose", "ansible")
 """The packages beside this module whose `recognition` module has a `SOURCE`."""
+MOST_TEXTS = 2000
+"""Recognisers ask about the same texts again and again, so this many answers are kept."""
+LIMIT = Limit(1024 * 1024, "pass only the configuration and the output of the health commands")
 
 
 class FamilyFiles(Protocol):
@@ -40,9 +43,7 @@ class Source(ABC):
     """The `kind` of this source's texts."""
     reader: ClassVar[str]
     """The module whose `read(texts, reading)` returns the `Deployment` of `reading.programs`."""
-    most_bytes: ClassVar[int] = 1024 * 1024
-    smaller: ClassVar[str] = ""
-    """How to get a file within `most_bytes`."""
+    limit: ClassVar[Limit] = LIMIT
     suffixes: ClassVar[Collection[str]] = ()
     """Further suffixes of the files that are read from folders, such as ".ini"."""
 
@@ -84,6 +85,6 @@ def entry_points(path: Path) -> list[Path]:
     return [entry for source in sources() for entry in source.entry_points(path)]
 
 
-@once_per_text
+@lru_cache(maxsize=MOST_TEXTS)
 def source_of(text: str) -> Source | None:
     return next((source for source in sources() if source.recognises(text)), None)

@@ -4,7 +4,7 @@ import re
 
 from quorate.errors import Place
 from quorate.families.deployment.reading import SURVIVAL, Reading
-from quorate.families.kit.health.forms import SHOWS_SERVICES
+from quorate.families.kit.health.forms import SHOWS_SERVICES, UNIT_STATES
 from quorate.families.kit.health.recognition import plain_lines
 from quorate.families.kit.health.symptoms import service_states
 
@@ -22,6 +22,7 @@ _KNOWN_LINE = re.compile(
     r"(?:Loaded|Drop-In|Active|Invocation|TriggeredBy|Docs|Process|Main PID|IP|IO|Tasks"
     r"|Memory|CPU|CGroup|Hint|Notice): |(?:[^\s#] )?\S+\.(?:service|target)\b|Unit \S++ could not"
     rf'|Status: "(?:{_HEALTHY_TEXT})"$|Status: "{_SYNCED}.*[>…]$'
+    rf"|(?:{UNIT_STATES})$"
     r"|[├└│|`]|https?://\S++$|man:|lines \d|Warning: (?:[Jj]ournal|some journal)"
     r"|# (?:sudo )?systemctl status [^;&]++$|\S.{0,40}? \d\d:\d\d:\d\d \S++ \S+\[\d++\]:"
 )

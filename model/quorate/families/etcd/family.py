@@ -59,16 +59,12 @@ class Etcd(EtcdFiles, DatabaseFamily[EtcdCluster]):
     servers = EtcdServers
     chapters = (chapter(name, "etcd", "A commit needs a majority of the member list."),)
 
-    def parse(
-        self, paths: Sequence[Path], supplement: Path | None = None
-    ) -> tuple[EtcdCluster, list[Note]]:
-        reading = Reading(self, paths, supplement)
-        return read_or_outline(reading, read_cluster, _best_case)
-
     def read_files(
         self, paths: Sequence[Path], supplement: Path | None
     ) -> tuple[EtcdCluster, list[Note]]:
-        return self.completed(*self.parse(paths, supplement), Place.of(paths[0]), supplement)
+        reading = Reading(self, paths, supplement)
+        config, notes = read_or_outline(reading, read_cluster, _best_case)
+        return self.completed(config, notes, Place.of(paths[0]), supplement)
 
     def completed(
         self, config: EtcdCluster, own: Iterable[Note], source: Place, supplement: Path | None

@@ -14,8 +14,8 @@ from typing import Any
 
 from quorate.checker.family import Loaded
 from quorate.checker.layout import Mappable
-from quorate.families.kit.cluster import Availability as GivenAvailability
 from quorate.families.kit.cluster import (
+    Availability as GivenAvailability,
     Cluster,
     Failing,
     Rates,

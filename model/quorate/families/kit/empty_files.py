@@ -8,9 +8,9 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from quorate.checker.family import head_of
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
+from quorate.files.folder import peek
 from quorate.text import written
 
 _NEVER_EMPTY = re.compile(
@@ -21,9 +21,9 @@ _NEVER_EMPTY = re.compile(
     r"|(?:etcd(?:\.conf)?|patroni|show-config|kubernetes)\.ya?ml"
 )
 _ERRORS = re.compile(
-    rb"(?i)(?!(?s:.*)(?:crm_mon|cluster is not|the CIB|connect to \w+ at ))"
-    rb"(?:\S*@.*[#$] .*\s*+)?(?:(?:[\w./\[\] -]{1,40}: )*(?:error|cannot|can't|could not|unable"
-    rb"|connection refused|permission denied|command not found).*\s*+)++"
+    r"(?i)(?!(?s:.*)(?:crm_mon|cluster is not|the CIB|connect to \w+ at ))"
+    r"(?:\S*@.*[#$] .*\s*+)?(?:(?:[\w./\[\] -]{1,40}: )*(?:error|cannot|can't|could not|unable"
+    r"|connection refused|permission denied|command not found).*\s*+)++"
 )
 """The errors that the Pacemaker and Sentinel readers interpret themselves are left out."""
 
@@ -35,7 +35,7 @@ def empty_files(folder: Path, *, with_hosts: bool = False) -> Iterator[Note]:
             problem = f"{written(path.name)} is empty, so the command that wrote it may have failed"
             text = f"{problem}; save it again, or remove it"
             yield Note(NoteKind.WARNING, Place.of(path), text, id="empty-file")
-        elif _NEVER_EMPTY.fullmatch(path.name) and _ERRORS.fullmatch(head_of(path).strip()):
+        elif _NEVER_EMPTY.fullmatch(path.name) and _ERRORS.fullmatch(peek(path).head.strip()):
             text = f"{written(path.name)} has only an error message; save it again, or remove it"
             yield Note(NoteKind.WARNING, Place.of(path), text, id="empty-file")
         elif with_hosts and os.path.isdir(path):
@@ -45,11 +45,8 @@ def empty_files(folder: Path, *, with_hosts: bool = False) -> Iterator[Note]:
 def is_failed_output(path: Path) -> bool:
     """Whether `empty_files` warns about this file."""
     is_named = _NEVER_EMPTY.fullmatch(path.name)
-    return bool(is_named and (_is_blank(path) or _ERRORS.fullmatch(head_of(path).strip())))
+    return bool(is_named and (_is_blank(path) or _ERRORS.fullmatch(peek(path).head.strip())))
 
 
 def _is_blank(path: Path) -> bool:
-    head = head_of(path)
-    # PowerShell's redirection writes a byte order mark even without any output.
-    has_text = bool(head.strip(b" \t\r\n\0\xef\xbb\xbf\xfe\xff"))
-    return not has_text and os.path.isfile(path) and os.path.getsize(path) == len(head)
+    return os.path.isfile(path) and os.access(path, os.R_OK) and not peek(path).head.strip()

@@ -10,11 +10,9 @@ from typing import Any, ClassVar
 
 from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.family import Edit, Example, Family, Loaded
-from quorate.checker.files import shown
 from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Scenario, Subject
 from quorate.checker.notes import Note
-from quorate.checker.settings_files import unused_settings
 from quorate.checker.takeovers import Objectives, Takeover
 from quorate.errors import InputError, Place
 from quorate.families.kit import promises
@@ -25,6 +23,7 @@ from quorate.families.kit.quotable import SETTINGS_FILE
 from quorate.families.kit.required_properties import missing_properties
 from quorate.families.kit.separation import separations
 from quorate.families.kit.timers import Timer, TimerRule, unusual_timers
+from quorate.files.source import shown
 lazy from quorate.families.kit.availability import availability
 lazy from quorate.families.kit.layout import layout_of, states_of
 lazy from quorate.families.kit.takeovers import further_takeovers, takeovers
@@ -76,8 +75,6 @@ class ClusterFamily[C: Subject](Family[C]):
         covered = {(own, note.place) for note in notes for own in _COVERED_BY.get(note.id, ())}
         notes = [note for note in notes if (note.id, note.place) not in covered]
         first, *others = map(shown, paths)
-        if supplement is None:
-            notes = (*notes, *dict.fromkeys(n for path in paths for n in unused_settings(path)))
         beside = shown(supplement) if supplement else None
         return Loaded(self, config, first, tuple(notes), beside, tuple(others))
 

@@ -30,6 +30,7 @@ from quorate.families.kit.spec import ClusterSpec, Node
 from quorate.families.kit.steps import (
     AtOnce,
     Step,
+    Undecided as Undecided,  # noqa: PLC0414
     UnknownStep,
     count_past,
     numbers_of,
@@ -37,7 +38,6 @@ from quorate.families.kit.steps import (
     read_steps,
     titles_of,
 )
-from quorate.families.kit.steps import Undecided as Undecided  # noqa: PLC0414
 from quorate.families.kit.what_if import course_of, leaving_no_node, losses_of
 from quorate.report.text.what_if import Service, Violation, WhatIf, WhatIfOutcome
 from quorate.spec.instance import SpecInstance

@@ -10,7 +10,6 @@ from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultAction, Restrictable
-from quorate.checker.files import shown
 from quorate.checker.model import Context
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.property_types import PropertyTypes, is_covered
@@ -57,6 +56,7 @@ from quorate.families.kit.steps import read_steps
 from quorate.families.kit.supplement import KEYS, Table, supplemented
 from quorate.families.kit.takeovers import FromAnyStart
 from quorate.families.kit.what_if import starting
+from quorate.files.source import shown
 from quorate.report.text.what_if import Violation, WhatIf
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep

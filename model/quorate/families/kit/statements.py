@@ -56,7 +56,6 @@ class Statement(NamedTuple):
 @lru_cache(maxsize=4)
 def statements_in(name: str, text: str) -> Sequence[Statement]:
     """Return the statements of a text, given the name of its file."""
-    text = text.replace("\r\n", "\n")
     # In a saved terminal, a command can follow a #.
     if not SAVED_TEXT.fullmatch(name.lower()):
         text = _REMARK.sub(lambda remark: "\n" * remark[0].count("\n"), text)

@@ -7,7 +7,6 @@ from itertools import chain
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.property_types import PropertyTypes
 from quorate.checker.takeovers import Objectives, takeover_seconds
@@ -40,6 +39,8 @@ from quorate.families.kit.quotable import SETTINGS_FILE
 from quorate.families.kit.spellings import SETTINGS_ALIASES, SITES_AS_TABLE, rename_aliases
 from quorate.families.kit.steps import read_steps, why_not_required
 from quorate.families.kit.toml import parse_toml
+from quorate.files.folder import read_text
+from quorate.files.source import shown
 from quorate.text import enumerated, written
 
 _KINDS = {str: "text", int: "a whole number", bool: "true or false", list: "an array"}
@@ -62,7 +63,7 @@ class Table:
 
     @classmethod
     def read(cls, path: Path) -> Table:
-        source, text = shown(path), read_text(path).removeprefix("\ufeff")
+        source, text = shown(path), read_text(path)
         values = parse_toml(text, source, _KEY_NAMES)
         return cls(values, rename_aliases(values, Origin(source, text), SETTINGS_ALIASES))
 

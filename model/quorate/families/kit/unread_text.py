@@ -4,10 +4,8 @@ These terms are settings, configuration files, statuses and commands that change
 ignores documents, comments, messages and commands that only read.
 """
 
-import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache, cached_property, lru_cache
 from hashlib import sha256
@@ -17,17 +15,18 @@ from pathlib import Path
 from typing import Any
 
 from quorate.checker.candidates import is_inert, is_named_after_other_program, is_pipeline
-from quorate.checker.files import beginning, first_bytes, shown
 from quorate.checker.notes import UnreadLine
-from quorate.errors import InputError, Place
+from quorate.errors import Place
 from quorate.families import BUILT_IN, BUILT_ON
 from quorate.families.kit.settings import Harmless, SettingsTable
 from quorate.families.kit.statements import SAVED_TEXT, Statement, block_of, expanded, statements_in
+from quorate.files.folder import peek
+from quorate.files.source import shown
 
 MOST_LINES = 20
 """A file with more lines that matter is reported, and accepted, as a whole."""
 
-_MOST_BYTES, _LONGEST_COMMAND = 1024 * 1024, 300
+_MOST_CHARACTERS, _LONGEST_COMMAND = 1024 * 1024, 300
 _MOST_NULS = 8
 """A file with more of them is binary."""
 
@@ -210,10 +209,7 @@ def code_in(path: Path) -> list[str]:
 
 
 def _text(path: Path) -> str:
-    with suppress(InputError):
-        if os.path.isfile(path):
-            return beginning(first_bytes(path, _MOST_BYTES), _MOST_BYTES)
-    return ""
+    return peek(path).skimmed[:_MOST_CHARACTERS]
 
 
 def _terms_in(

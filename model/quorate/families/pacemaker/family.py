@@ -8,7 +8,6 @@ from typing import Any
 
 from quorate.checker.claim import Claim
 from quorate.checker.family import Chapter, Edit, Loaded
-from quorate.checker.files import shown
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout
 from quorate.checker.model import Scenario
@@ -46,6 +45,7 @@ from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.families.pacemaker.stored.claims import claims_under, decoded
 from quorate.families.pacemaker.takeovers import certain_takeover, storage_losses, with_conditions
 from quorate.families.pacemaker.waits import timer_values
+from quorate.files.source import shown
 from quorate.report.text.reproduction import Reproduction
 from quorate.report.text.what_if import WhatIf
 from quorate.text import escaped, number_of

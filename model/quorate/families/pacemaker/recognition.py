@@ -3,15 +3,23 @@ module, so it imports no reader."""
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
 from pathlib import Path
 from typing import Literal
 
-from quorate.checker.family import HEAD, ConfigFile, Recogniser, head_of
-from quorate.checker.files import beginning
-from quorate.families.corosync.recognition import is_conf, is_status, shows_state, with_rest
+from quorate.checker.candidates import is_inert, is_script, is_template
+from quorate.checker.family import HEAD, ConfigFile
+from quorate.errors import InputError, Place
+from quorate.families.corosync.forms import (
+    is_conf,
+    is_status,
+    shows_state,
+    telling_text,
+    texts_in,
+)
 from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.kit.health.recognition import is_backup, shows_health
+from quorate.families.kit.recognition import BuiltInFiles
+from quorate.files.folder import peek
 
 type Form = Literal[
     "xml", "crm", "pcs", "sbd", "status", "commands", "corosync", "votes", "health", "drbd"
@@ -65,37 +73,36 @@ def form_of_text(text: str) -> Form | None:
     return next((form for form, sign in signs if re.search(rf"(?m)^[ \t]*+(?:{sign})", text)), None)
 
 
-def form_of(path: Path, head: bytes) -> Form | None:
+def form_of(path: Path) -> Form | None:
     suffix = path.suffix.lower()
     if suffix == ".md":
         page = _script_text(path)
         return "commands" if re.search("```|~~~", page) and _COMMANDS.search(page) else None
     if suffix in _OTHER_SUFFIXES - {".sh"}:
-        return "health" if shows_health(path, head) else None
-    head = with_rest(path, head)
-    text = beginning(head, len(head)).replace("\r", "\n")
+        return "health" if shows_health(path) else None
+    text = telling_text(path)
     if _is_script(path, text):
         return "commands"
     if suffix in {".res", ".conf"} and (DRBD_SIGN.search(text) or path.name == "drbd.conf"):
         return "drbd"
     if suffix != ".sh" and (form := form_of_text(text)):
         return form
-    if is_status(head):
+    if is_status(text):
         return "votes"
-    if is_conf(path, text.encode("utf-8", "replace")):
+    if is_conf(path, text):
         return "corosync"
     if _COMMANDS.search(text[:HEAD]):
         return "commands"
     names: dict[str, Form] = {"cib.xml": "xml", "sbd": "sbd"}
     if path.name in names and path.is_file():
         return names[path.name]
-    return "health" if shows_health(path, head) else None
+    return "health" if shows_health(path, text) else None
 
 
 def _is_script(path: Path, text: str) -> bool:
     """Return whether the commands in a text say more than any output or file that it includes."""
     if path.suffix.lower() == ".sh" or re.match(r"#!.*sh\b", text):
-        return bool(_COMMANDS.search(_script_text(path) or text))
+        return bool(_COMMANDS.search(_script_text(path)))
     if path.suffix.lower() in {".conf", ".crm", ".xml"}:
         return False
     *earlier, last = _WHOLE_CIB.split(text)
@@ -106,18 +113,19 @@ def _is_script(path: Path, text: str) -> bool:
 
 
 def _script_text(path: Path) -> str:
-    with suppress(OSError):
-        if path.is_file():
-            with path.open("rb") as file:
-                return beginning(file.read(_LONGEST_SCRIPT), _LONGEST_SCRIPT)
-    return ""
+    return peek(path).skimmed[:_LONGEST_SCRIPT]
 
 
 def scripts_in(folder: Path) -> list[Path]:
     """Return the build scripts in a folder, or in its usual subfolders for scripts."""
-    patterns = ("*.sh", "*.txt", "script*/*.sh", "provision*/*.sh")
-    forms = forms_of(sorted(path for pattern in patterns for path in folder.glob(pattern)))
-    return [path for path, form in forms.items() if form == "commands"]
+    patterns = ("[!.]*", "script*/[!.]*", "provision*/[!.]*")
+    return _scripts_among(sorted(path for pattern in patterns for path in folder.glob(pattern)))
+
+
+def _scripts_among(paths: Iterable[Path]) -> list[Path]:
+    """A guide is read only if it is named, and a template or a backup is not what runs."""
+    current = (path for path in paths if not (is_inert(path) or is_template(path)))
+    return [path for path, form in forms_of(current).items() if form == "commands"]
 
 
 def in_numbered_order(scripts: Sequence[Path]) -> list[Path]:
@@ -130,7 +138,7 @@ def in_numbered_order(scripts: Sequence[Path]) -> list[Path]:
 
 
 def forms_of(paths: Iterable[Path]) -> dict[Path, Form]:
-    return {path: form for path in paths if (form := form_of(path, head_of(path)))}
+    return {path: form for path in paths if (form := form_of(path))}
 
 
 def cibs_in(folder: Path) -> list[Path]:
@@ -155,7 +163,7 @@ def statuses_in(folder: Path) -> list[Path]:
 
     def is_known(path: Path) -> bool:
         # A transcript with a second copy of the configuration may have the only status.
-        return form_of(path, head_of(path)) == "status" or shows_state(path)
+        return form_of(path) == "status" or shows_state(path)
 
     paths = saved_statuses(folder, is_known, lambda subfolder: bool(cibs_in(subfolder)))
     forms = forms_of(paths)
@@ -198,11 +206,13 @@ def _with_scripts(paths: Sequence[Path]) -> list[Path]:
     return [*scripts, *(path for path in forms if path not in scripts)]
 
 
-class PacemakerFiles(Recogniser):
+class PacemakerFiles(BuiltInFiles):
+    shows_votes = reads_one_configuration = continues_scripts = True
+
     def recognises(self, path: Path, head: bytes) -> bool:
         if path.is_dir():
             return bool(cibs_in(path) or scripts_in(path))
-        return form_of(path, head) in (*CIB_FORMS, "sbd", "status", "commands")
+        return form_of(path) in (*CIB_FORMS, "sbd", "status", "commands")
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         groups = [*_groups(paths, "status")] or [_with_scripts(paths)]
@@ -210,7 +220,32 @@ class PacemakerFiles(Recogniser):
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
         found = [ConfigFile(first, others=(*others,)) for first, *others in _groups(files)]
-        scripts = [*forms_of(path for path in files if path.suffix.lower() == ".sh")]
+        # Beside a CIB, a text with commands is more likely to be somebody's notes.
+        scripts = _scripts_among(path for path in files if is_script(path) or not found)
         if ordered := in_numbered_order(scripts):
             return [*found, ConfigFile(ordered[0], others=(*ordered[1:],))]
         return found + [ConfigFile(path) for path in scripts if _SETUP.search(_script_text(path))]
+
+    def is_archive(self, folder: Path) -> bool:
+        return (folder / "sos_commands").is_dir() and bool(cibs_in(folder))
+
+    def has_copies_below(self, folder: Path) -> bool:
+        return any(cib.parent != folder for cib in cibs_in(folder))
+
+    def statuses_below(self, folder: Path) -> Sequence[Path]:
+        return statuses_in(folder)
+
+    def refuse_lone_backup(self, folder: Path) -> None:
+        """A backup may be outdated, but skipping it would leave a part of the cluster unchecked."""
+        forms = forms_of(texts_in(folder)) if any(map(is_backup, texts_in(folder))) else {}
+        for alike in (CIB_FORMS, ("corosync",), ("sbd",)):
+            paths = [path for path in forms if forms[path] in alike]
+            if paths and all(map(is_backup, paths)):
+                reason = "this backup has no current file beside it; restore its name or remove it"
+                raise InputError(reason, Place.of(paths[0]))
+
+    def has_configuration(self, text: str) -> bool:
+        return form_of_text(text) not in {None, "status"}
+
+    def is_status(self, text: str) -> bool:
+        return form_of_text(text) == "status"

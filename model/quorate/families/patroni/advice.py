@@ -7,8 +7,7 @@ from shlex import quote
 from typing import Any
 
 from quorate.checker.family import ByHand, Command, Commands, Edit
-from quorate.families.etcd.advice import member_edits
-from quorate.families.etcd.advice import objective_edits as election_edits
+from quorate.families.etcd.advice import member_edits, objective_edits as election_edits
 from quorate.families.kit.interruptions import least_sufficient
 from quorate.families.patroni.config import KNOWS_QUORUM, SHORTEST_TTL, Member, PatroniCluster
 from quorate.families.patroni.dcs_advice import dcs_edits

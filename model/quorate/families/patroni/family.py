@@ -97,16 +97,12 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
         chapter(name, "Patroni", "etcd can keep its majority while writes stop or are lost."),
     )
 
-    def parse(
-        self, paths: Sequence[Path], supplement: Path | None = None
-    ) -> tuple[PatroniCluster, list[Note]]:
-        reading = Reading(self, paths, supplement)
-        return read_or_outline(reading, read_cluster, _best_case, deployed_voters)
-
     def read_files(
         self, paths: Sequence[Path], supplement: Path | None
     ) -> tuple[PatroniCluster, list[Note]]:
-        return self.completed(*self.parse(paths, supplement), Place.of(paths[0]), supplement)
+        reading = Reading(self, paths, supplement)
+        config, notes = read_or_outline(reading, read_cluster, _best_case, deployed_voters)
+        return self.completed(config, notes, Place.of(paths[0]), supplement)
 
     def spec_for(self, config: PatroniCluster) -> type[ClusterSpec]:
         return rules_for(config)

@@ -11,6 +11,7 @@ _DYNAMIC = (
 class PatroniFiles(DatabaseFiles):
     product = "patroni"
     programs = ("patroni", "etcd", "consul", "zookeeper", "patroni_raft_controller")
+    has_separate_sites = True
     signs = {
         "postgresql state": r'(?:\{.{0,5000})?"pg_settings" ?:',
         "patroni list": r'(?:[|│].*)?Member +[|│] +Host |Cluster\tMember\t|.{0,200}"Member": "',

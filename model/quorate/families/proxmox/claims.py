@@ -10,9 +10,7 @@ from quorate.checker.faults import SingleFault
 from quorate.checker.property_types import promise_of
 from quorate.checker.specs.claims import spec_claim
 from quorate.errors import Place
-from quorate.families.corosync import claims as quorum
-from quorate.families.corosync import model as votes
-from quorate.families.corosync import proof as quorum_proof
+from quorate.families.corosync import claims as quorum, model as votes, proof as quorum_proof
 from quorate.families.kit.promises import LINK_REMEDY, dividing_links, promised
 from quorate.families.proxmox import proof
 from quorate.families.proxmox.config import Config, ResourceRule

@@ -8,7 +8,6 @@ from typing import Any
 
 from quorate.checker.claim import Claim
 from quorate.checker.family import Chapter, Edit, Loaded
-from quorate.checker.files import shown
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, Stream
 from quorate.checker.notes import Note
@@ -44,6 +43,7 @@ from quorate.families.proxmox.scenarios import GuestScenario
 from quorate.families.proxmox.summary import describe, dump, notes
 from quorate.families.proxmox.takeovers import certain_takeover, storage_losses
 from quorate.families.proxmox.timers import TIMERS
+from quorate.files.source import shown
 from quorate.report.text.what_if import WhatIf
 from quorate.text import LISTED, abridged, enumerated, written
 lazy from quorate.families.corosync.advice import ride_out_edits, shorter_timers

@@ -12,9 +12,7 @@ from typing import Any, Literal
 from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
-from quorate.families.corosync import claims as quorum
-from quorate.families.corosync import model as votes
-from quorate.families.corosync import proof as quorum_proof
+from quorate.families.corosync import claims as quorum, model as votes, proof as quorum_proof
 from quorate.families.corosync.config import Cluster, Node
 from quorate.families.corosync.spec import Membership, Operator
 from quorate.families.kit import stored

@@ -36,8 +36,10 @@ from quorate.families.windows.recovery.claims import (
     recovery_claims_under,
 )
 from quorate.families.windows.recovery.model import RecoveryScenario
-lazy from quorate.families.windows.groups.claims import catalogue as group_catalogue
-lazy from quorate.families.windows.groups.claims import sites as site_catalogue
+lazy from quorate.families.windows.groups.claims import (
+    catalogue as group_catalogue,
+    sites as site_catalogue,
+)
 lazy from quorate.families.windows.groups.scenario import GroupsScenario
 
 

@@ -20,13 +20,11 @@ from quorate.checker.family import (
     Transient,
     Variant,
 )
-from quorate.checker.files import MOST_BYTES
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Mutant, Scenario
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import TEXT, object_schema
-from quorate.checker.settings_files import unused_settings
 from quorate.checker.takeovers import Objectives, Takeover
 from quorate.errors import InputError, Place
 from quorate.families.kit.interruptions import with_short_detection
@@ -76,6 +74,7 @@ from quorate.families.windows.unmodelled import (
 from quorate.families.windows.unpromised import promising
 from quorate.families.windows.versions import votes_in_short
 from quorate.families.windows.waits import dns_notes
+from quorate.files.source import MOST_BYTES
 from quorate.naming import slug
 from quorate.report.text.results import FEW
 from quorate.text import enumerated, escaped, number_of
@@ -156,10 +155,8 @@ class Windows(Family[Imported]):
                     draw = partial(dependency_graph, error.group, circle=error.cycle)
                     error.diagram = f"acyclic--{slug(error.group.name)}", draw
             raise
-        # A cluster file holds its own settings, and is often converted from the export beside it.
-        unused = () if supplement or path.suffix == ".toml" else unused_settings(path)
         unusual = self.timer_notes(loaded.config, Place(loaded.source))
-        notes = (*loaded.notes, *unused, *unusual, *self._unchecked(loaded.config))
+        notes = (*loaded.notes, *unusual, *self._unchecked(loaded.config))
         return replace(loaded, notes=(*notes, *dns_notes(loaded.config)))
 
     def timer_notes(self, config: Imported, place: Place) -> Iterable[Note]:

@@ -11,24 +11,13 @@ If part of a spec is refused, `slicing` compiles the rest. `omissions` records w
 `effects` finds what that code may change, and `blockers` lists the causes for the user.
 """
 
-from quorate.spec.compiler.source import NotCompiled
+from quorate.spec.compiler.source import NotCompiled as NotCompiled
 from quorate.spec.compiler.system import (
-    CompiledSpec,
-    ErrorCheck,
-    Property,
-    Reachable,
-    Requirement,
-    Response,
-    compile_spec,
+    CompiledSpec as CompiledSpec,
+    ErrorCheck as ErrorCheck,
+    Property as Property,
+    Reachable as Reachable,
+    Requirement as Requirement,
+    Response as Response,
+    compile_spec as compile_spec,
 )
-
-__all__ = [
-    "CompiledSpec",
-    "ErrorCheck",
-    "NotCompiled",
-    "Property",
-    "Reachable",
-    "Requirement",
-    "Response",
-    "compile_spec",
-]

@@ -11,8 +11,7 @@ from dataclasses import replace
 from functools import cache, lru_cache, partial
 from typing import Any
 
-from quorate.spec import choices, language, network, processes, types
-from quorate.spec import refinement as relations
+from quorate.spec import choices, language, network, processes, refinement as relations, types
 from quorate.spec.compiler import logic, values
 from quorate.spec.compiler.execution import entry, fields, immutable, labels_in
 from quorate.spec.compiler.library import (

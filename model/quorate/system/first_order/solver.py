@@ -17,8 +17,7 @@ import z3
 
 from quorate.system.counting.laws import Law, Observed, Rule, scaled, violations
 from quorate.system.cpu_time import solved
-from quorate.system.first_order import terms as fo
-from quorate.system.first_order import windows
+from quorate.system.first_order import terms as fo, windows
 from quorate.system.first_order.evaluation import evaluate, rows
 from quorate.system.first_order.terms import Domain, Interpretation, Op, Scalar, Sizes, Symbol, Term
 from quorate.system.first_order.translation import RESERVED, Translation, leaves, skolemized

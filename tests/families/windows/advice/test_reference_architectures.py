@@ -10,9 +10,9 @@ import pytest
 
 import quorate
 from quorate.analysis.check import check_inputs
-from quorate.analysis.inputs import Inputs
 from quorate.families.windows.config import Dependency
 from quorate.families.windows.readers import parse_native
+from quorate.inputs.loading import Inputs
 from quorate.report.findings import Mark
 from tests.families.windows.advice.advising import LIMITS, advice_for, first_repair, patched
 from tests.sweeping import one_in

@@ -1,8 +1,7 @@
 """Laws of the quorum rules, compared with a reference that counts votes one by one."""
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.families.windows.config import QUORUM_RULES, Hold, Node, Vote
 from tests.families.windows.config import reference_quorum

@@ -32,9 +32,11 @@ from quorate.families.windows.config.errors import attribute_path
 from tests.families.windows.config.test_cluster_construction import BAD, GOOD
 from tests.families.windows.config.test_exposure import BAD as BAD_EXPOSURES
 from tests.families.windows.config.test_group_checks import REFUSED
-from tests.families.windows.config.test_group_sets import BAD as BAD_SETS
-from tests.families.windows.config.test_group_sets import FIRST
-from tests.families.windows.config.test_group_sets import cluster as with_sets
+from tests.families.windows.config.test_group_sets import (
+    BAD as BAD_SETS,
+    FIRST,
+    cluster as with_sets,
+)
 
 _SETS = list(enumerate(BAD_SETS))
 MADE = (

@@ -1,8 +1,7 @@
 """Nodes that have no subnet in common stand in different places."""
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.families.windows.config import Node, places_by_subnet
 

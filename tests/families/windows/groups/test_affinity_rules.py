@@ -8,8 +8,7 @@ from random import Random
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.deciding.batch import decide_batch

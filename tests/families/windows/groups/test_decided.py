@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.discovery.loading import load
 from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.deciding.portfolio import Engines, Unbounded
 from quorate.checker.query import Query, QueryKind
 from quorate.families.windows.claims import claims_about_groups
 from quorate.families.windows.config import Cluster, Group, Node, NodeMajority, Resource
+from quorate.inputs.loading import load
 from quorate.system import ActionKind
 
 pytestmark = pytest.mark.slow

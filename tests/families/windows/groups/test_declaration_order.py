@@ -5,8 +5,7 @@ from itertools import permutations
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.query import QueryKind

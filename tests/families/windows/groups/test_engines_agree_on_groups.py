@@ -9,8 +9,7 @@ from itertools import count, product
 import networkx as nx
 import pytest
 import z3
-from hypothesis import HealthCheck, assume, given
-from hypothesis import strategies as st
+from hypothesis import HealthCheck, assume, given, strategies as st
 
 from quorate.checker.deciding.portfolio import searched
 from quorate.engines import bmc, induction, system_search

@@ -12,6 +12,7 @@ from unittest.mock import patch
 import pytest
 
 import quorate.families.windows.groups
+from proofs.windows.model_claims.catalogue import claims_about_steps_of_groups
 from quorate.checker.claim import Claim
 from quorate.checker.model import Symmetric
 from quorate.families.windows.claims import claims_about
@@ -29,7 +30,6 @@ from quorate.families.windows.config import (
 from quorate.families.windows.groups.rules import storage
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
 from quorate.families.windows.groups.scenario import GroupsScenario
-from quorate.families.windows.model_claims.catalogue import claims_about_steps_of_groups
 from quorate.families.windows.readers import read_cluster
 from quorate.system import Formula
 from tests.judging import Room, is_proved, is_refuted, watched

@@ -1,8 +1,7 @@
 """Every action label of groups has an action, or is known to be impossible."""
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.families.windows.config import (
     Cluster,

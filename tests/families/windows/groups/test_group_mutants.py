@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 import quorate.families.windows.groups
+from proofs.windows.model_claims import group_conditions
 from quorate.checker.deciding.portfolio import proved, searched
 from quorate.engines import bmc, induction, system_search
 from quorate.errors import EvidenceError
@@ -37,7 +38,6 @@ from quorate.families.windows.groups.claims import (
 )
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.groups.mutants import Mutant
-from quorate.families.windows.model_claims import group_conditions
 from quorate.system import Ceases, HoldsTo, LeadsTo, Lemma, Property, Proved, Refuted, System
 
 LATE = {Mutant.NO_RESERVATION, Mutant.DOES_NOT_FENCE, Mutant.FORGETS_PENDING, Mutant.KEEPS_FILES}

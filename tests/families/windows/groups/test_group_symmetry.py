@@ -7,8 +7,7 @@ from functools import cache
 
 import pytest
 import z3
-from hypothesis import HealthCheck, given
-from hypothesis import strategies as st
+from hypothesis import HealthCheck, given, strategies as st
 
 from quorate.families.windows.config import (
     Cluster,

@@ -10,8 +10,7 @@ from typing import Any
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.families.windows.config import (
     QUORUM_RULES,

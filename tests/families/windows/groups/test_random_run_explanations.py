@@ -22,8 +22,7 @@ from quorate.families.windows.config import (
     Window,
     WindowsVersion,
 )
-from quorate.families.windows.groups import Assumptions as GroupAssumptions
-from quorate.families.windows.groups import Detection, Mutant
+from quorate.families.windows.groups import Assumptions as GroupAssumptions, Detection, Mutant
 from quorate.families.windows.groups.assumptions import OneFailure
 from quorate.families.windows.groups.explanation.caveats import caveats
 from quorate.families.windows.groups.explanation.explanation import Explanation

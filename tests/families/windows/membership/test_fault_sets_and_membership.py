@@ -6,8 +6,7 @@ from dataclasses import replace
 from itertools import chain, combinations
 
 import pytest
-from hypothesis import example, given
-from hypothesis import strategies as st
+from hypothesis import example, given, strategies as st
 
 from quorate.families.windows.availability.fault_sets import fault_sets
 from quorate.families.windows.config import (

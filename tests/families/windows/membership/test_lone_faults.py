@@ -4,8 +4,7 @@ second fault is reported for them."""
 from dataclasses import replace
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.families.windows.config import (
     QUORUM_RULES,

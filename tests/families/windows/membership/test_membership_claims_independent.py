@@ -11,6 +11,7 @@ from unittest.mock import PropertyMock, patch
 import pytest
 import z3
 
+from proofs.windows.model_claims.catalogue import claims_about_steps_of_partitions
 from quorate.families.windows import membership
 from quorate.families.windows.config import Cluster, Node, Requirements, Site, WindowsVersion
 from quorate.families.windows.config.quorum import VoteTable
@@ -19,7 +20,6 @@ from quorate.families.windows.membership.claims.catalogue import claims_about_me
 from quorate.families.windows.membership.rules import regroup, witness
 from quorate.families.windows.membership.rules.quorum import Quorum
 from quorate.families.windows.membership.state import MembershipState
-from quorate.families.windows.model_claims.catalogue import claims_about_steps_of_partitions
 from tests.corpus.cases import DISK, ONLY, SHARE, VOTERS, cluster
 from tests.judging import Room, is_proved, is_refuted, watched
 from tests.sweeping import more

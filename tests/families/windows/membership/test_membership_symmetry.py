@@ -4,8 +4,7 @@ all."""
 from dataclasses import replace
 
 import pytest
-from hypothesis import HealthCheck, given
-from hypothesis import strategies as st
+from hypothesis import HealthCheck, given, strategies as st
 
 from quorate.families.windows.config import Cluster, Node, Requirements, WindowsVersion
 from quorate.families.windows.membership.claims.catalogue import claims_about_membership

@@ -9,8 +9,7 @@ from typing import Any
 
 import pytest
 import z3
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.families.windows.membership.assumptions import FAULTS, Assumptions
 from quorate.families.windows.membership.labels import ActionLabel

@@ -1,9 +1,5 @@
 """Input that is unusual or cannot be used is read rightly, or gets a message with the cause."""
 
-import io
-import sys
-from pathlib import Path
-
 import pytest
 
 from quorate.errors import InputError
@@ -176,18 +172,3 @@ def test_a_folder_with_a_sign_of_windows_keeps_the_exact_message(saved):
     assert "add the output of Get-ClusterQuorum" in reason(
         read_cluster, saved("a.txt", NODES).parent
     )
-
-
-@pytest.mark.parametrize(
-    "text",
-    [
-        "totem {\n  version: 2\n}\n",
-        "<cib><configuration/></cib>",
-        "node 1: oak\nprimitive web Dummy\n",
-        "Cluster Name: pair\nCorosync Nodes:\n oak elm\n",
-        "root@oak:~# pvecm status\nName:   lab\n",
-    ],
-)
-def test_linux_output_in_a_pipe_is_told_to_be_saved(monkeypatch, text):
-    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(text.encode())))
-    assert "save it to a file" in reason(read_cluster, Path("-"))

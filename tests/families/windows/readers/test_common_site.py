@@ -1,9 +1,12 @@
 """One site for all nodes says as little as no site, and a settings file may refine it."""
 
+from pathlib import Path
+
 import pytest
 
 from quorate.errors import InputError
 from quorate.families.windows.readers.scripts.reading import read_script
+from quorate.files.source import SourceFile
 from tests.families.windows.readers.default_clusters import (
     NODES,
     add_group,
@@ -95,7 +98,7 @@ LAYOUTS = {
 
 def built(commands, settings=""):
     script = "\n".join([f"New-Cluster GROVE -Node {','.join(NODES)} -NoStorage", *commands])
-    return read_script(script.encode(), "build.ps1", settings_file(settings))
+    return read_script(SourceFile.of(Path("build.ps1"), script.encode()), settings_file(settings))
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.discovery.search import Scan
 from quorate.families.windows.readers import read_cluster
+from quorate.inputs.search import Scan
 
 WINDOWS = Path(__file__).parents[3] / "testdata" / "windows"
 

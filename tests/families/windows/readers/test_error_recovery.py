@@ -4,13 +4,13 @@ import pathlib
 import re
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.errors import InputError
 from quorate.families.kit.toml import corrected_toml
-from quorate.families.windows.readers import parse_native, read_all
+from quorate.families.windows.readers import parse_native
 from quorate.families.windows.readers.keys import KEY_NAMES
+from quorate.inputs.loading import read_inputs
 
 GOOD = r"""name = "Plant 3"
 version = "2019"
@@ -148,7 +148,7 @@ def test_mistakes_in_several_files_are_reported_together(tmp_path: pathlib.Path)
         text = re.sub("failback = .*", slip, GOOD)
         (tmp_path / f"{name}.toml").write_text(text, encoding="utf-8")
     with pytest.raises(InputError) as caught:
-        read_all(sorted(tmp_path.iterdir()))
+        read_inputs(sorted(tmp_path.iterdir()))
     places = [error.place for error in (caught.value, *caught.value.others)]
     assert [pathlib.Path(place.source).stem for place in places] == ["a", "b"]
     assert [place.line for place in places] == [15, 15]

@@ -9,8 +9,7 @@ import pytest
 
 from quorate.errors import InputError
 from quorate.families.windows.config import Storage
-from quorate.families.windows.readers import NoteKind, read_cluster
-from quorate.families.windows.readers import exports as windows_exports
+from quorate.families.windows.readers import NoteKind, exports as windows_exports, read_cluster
 from quorate.families.windows.readers.exports.kinds import Kind, canonical, hinted
 from quorate.families.windows.readers.exports.reading import export_script
 from tests.real_powershell import run_powershell

@@ -13,9 +13,9 @@ from quorate.families.windows.readers import (
     NoteKind,
     Touches,
     parse_native,
-    read_all,
     read_cluster,
 )
+from quorate.inputs.loading import read_inputs
 
 CLUSTER = 'name = "Köln"\nnodes = ["A", "B", "C"]\n[quorum]\nmode = "node-majority"\n'
 PARTIAL = {"Nodes": [{"Name": "A"}, {"Name": "B"}], "Quorum": {"QuorumResource": None}}
@@ -129,12 +129,10 @@ def test_an_empty_standard_input_is_refused(monkeypatch):
         read_cluster(Path("-"))
 
 
-@pytest.mark.parametrize(
-    ("paths", "supplement"), [("--", None), ("-", Path("-")), ("ab", Path("-"))]
-)
+@pytest.mark.parametrize(("paths", "supplement"), [("--", None), ("-", Path("-"))])
 def test_the_standard_input_twice_is_refused(paths, supplement):
     with pytest.raises(InputError, match="it can be read only once"):
-        read_all([*map(Path, paths)], supplement)
+        read_inputs([*map(Path, paths)], supplement)
 
 
 GROUP = '[[groups]]\nname = "G"\n[[groups.resources]]\nname = "R"\n'

@@ -6,7 +6,7 @@ import pytest
 
 import quorate
 from benchmarks.databases import written
-from quorate.analysis.discovery.search import Scan
+from quorate.inputs.search import Scan
 from tests.families.edited import fixture
 
 [EXPORT] = fixture("windows/two-node-hyper-v.json").files().values()

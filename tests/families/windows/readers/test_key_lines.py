@@ -5,8 +5,7 @@ import tomllib
 from itertools import count
 
 import pytest
-from hypothesis import example, given
-from hypothesis import strategies as st
+from hypothesis import example, given, strategies as st
 
 from quorate.families.kit.origin import lines_of, read_keys
 from quorate.families.windows.readers.key import KeyPath

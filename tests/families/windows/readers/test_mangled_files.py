@@ -6,8 +6,7 @@ import tomllib
 
 import jsonschema
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.errors import InputError
 from quorate.families.windows.readers import Imported, json_schema, parse_native, read_cluster

@@ -3,8 +3,7 @@
 import pathlib
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
 from quorate.errors import Place
 from quorate.families.windows.config import (

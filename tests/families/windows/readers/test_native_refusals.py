@@ -5,11 +5,11 @@ import tomllib
 
 import pytest
 
-from quorate.checker.files import MOST_BYTES
 from quorate.errors import InputError, Place
 from quorate.families.kit.toml import MOST_DOTS
 from quorate.families.windows.config import CycleError
 from quorate.families.windows.readers import parse_native, read_document, read_native
+from quorate.files.source import MOST_BYTES
 from tests.families.windows.readers.bad_files import BAD_FILES, MODE, THREE
 from tests.families.windows.readers.bad_groups import BAD_GROUPS, DISK, GROUP, RESOURCE
 
@@ -42,8 +42,8 @@ def test_a_place_is_printed_as_compilers_print_it(golden):
     golden(str(error))
 
 
-def test_lines_are_counted_behind_a_byte_order_mark_and_with_windows_line_ends():
-    error = refused(f"\ufeff{THREE}\n{MODE}votes = 1".replace("\n", "\r\n"))
+def test_lines_are_counted_with_windows_line_ends():
+    error = refused(f"{THREE}\n{MODE}votes = 1".replace("\n", "\r\n"))
     assert error.where == "bad.toml:5: quorum.votes"
 
 
@@ -121,13 +121,12 @@ def test_dots_are_only_counted_in_keys():
 
 
 NOT_A_FILE = [
-    ("half of UTF-16", 'name = "x"'.encode("utf-16")[:-1], "", "this UTF-16 text is damaged"),
+    ("half of UTF-16", 'name = "x"'.encode("utf-16")[:-1], ":1", "this text is damaged"),
     ("UTF-16 appended", b"#" * 600 + "a = 1\r\n".encode("utf-16-le"), "", "different encodings"),
     ("ASCII appended", "#".encode("utf-16") + b"ab\r\n", "", "different encodings"),
     ("a program", b"\x7fELF\x02\x00\x00", "", "this is a binary file"),
-    ("Cyrillic ANSI", '#\nname = "Киев"'.encode("cp1251"), ":2", "byte 0xCA is not UTF-8"),
-    ("half a letter", 'name = "ö'.encode() + b"\xc3", ":1", "byte 0xC3 is not UTF-8"),
-    ("a surrogate in UTF-8", b'name = "\xed\xa0\x80"', ":1", "byte 0xED is not UTF-8"),
+    ("half a letter", 'name = "ö'.encode() + b"\xc3", ":1", "this text is damaged"),
+    ("Japanese ANSI", '#\nname = "東京、"'.encode("cp932"), ":2", "save it again as UTF-8"),
     ("an empty file", b"", "", "this file is empty"),
 ]
 
@@ -163,7 +162,7 @@ def test_a_file_that_is_too_long_is_refused_before_it_is_read_whole(tmp_path, mo
     monkeypatch.setattr(pathlib.Path, "open", counting)
     with pytest.raises(InputError, match="longer than 4 MiB"):
         read_native(path)
-    assert taken == [MOST_BYTES + 1]
+    assert not taken
 
 
 def test_a_file_of_the_greatest_length_is_read(tmp_path):

@@ -2,10 +2,10 @@
 
 import pytest
 
-from quorate.checker.files import MOST_EXPORTED_BYTES
 from quorate.errors import InputError
 from quorate.families.windows.readers import read_cluster
 from quorate.families.windows.readers.native import parse_native
+from quorate.files.source import MOST_EXPORTED_BYTES
 from tests.families.windows.readers.bad_files import MODE, THREE
 
 COROSYNC = "# made by hand\n\ntotem {\n  version: 2\n}\n"

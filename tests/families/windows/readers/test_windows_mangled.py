@@ -3,21 +3,21 @@ depends on their size."""
 
 import json
 import pathlib
+from pathlib import Path
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
+from hypothesis import given, strategies as st
 
-from quorate.checker.files import MOST_EXPORTED_BYTES, exported_text
 from quorate.errors import InputError
 from quorate.families.windows.readers import Imported, native_text, parse_native, read_cluster
 from quorate.families.windows.readers.exports import gathering
 from quorate.families.windows.readers.exports.reading import read_export
+from quorate.files.source import EXPORT, MOST_EXPORTED_BYTES, SourceFile
 from tests.sweeping import examples
 
 FOLDER = pathlib.Path(__file__).parents[3] / "testdata" / "windows"
 FILES = [
-    (path.name, exported_text(path.read_bytes(), path.name))
+    (path.name, SourceFile.of(Path(path.name), path.read_bytes()).text(EXPORT))
     for path in sorted(FOLDER.iterdir())
     if path.suffix in {".json", ".txt", ".log"} and path.stat().st_size < 30_000
 ]
@@ -210,8 +210,8 @@ def test_the_size_limit_applies_to_all_files_of_a_folder_together(tmp_path):
     ("content", "expected"),
     [
         (b"\xff\xfe{\x00", "this is not valid JSON"),
-        (b"\xff\xfe{", "this UTF-16 text is damaged"),
-        (b"{\x81", "byte 0x81 is not UTF-8"),
+        (b"\xff\xfe{", "this text is damaged"),
+        (b"{\x81", "save it again as UTF-8"),
         (b"", "this file is empty"),
     ],
 )

@@ -8,8 +8,7 @@ import pytest
 from quorate.errors import InputError
 from quorate.families.windows.family import Windows
 from tests.cli import running
-from tests.families.windows.test_volume_resiliency import cluster_file as pool_file
-from tests.families.windows.test_volume_resiliency import online_after
+from tests.families.windows.test_volume_resiliency import cluster_file as pool_file, online_after
 from tests.families.windows.what_if.clusters import answer, cluster_file, summaries
 
 pytestmark = pytest.mark.slow

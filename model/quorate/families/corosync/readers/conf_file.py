@@ -100,8 +100,8 @@ class Settings:
 def parse(text: str, source: str, version: Version = ()) -> Settings:
     """Parse corosync.conf. Raises `InputError` for the first syntax error."""
     settings, sections = Settings(version=version), list[tuple[str, Place]]()
-    for number, written in enumerate(text.removeprefix("\ufeff").split("\n"), 1):
-        place, line = Place(source, number), written.removesuffix("\r").strip(" \t")
+    for number, written in enumerate(text.split("\n"), 1):
+        place, line = Place(source, number), written.strip(" \t")
         if len(written.encode("utf-8", "replace")) > _LONGEST_LINE:
             raise InputError(
                 f"corosync cannot read a line longer than {_LONGEST_LINE} bytes; shorten it", place

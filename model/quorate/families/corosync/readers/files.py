@@ -8,11 +8,17 @@ from dataclasses import dataclass, field, replace
 from itertools import takewhile
 from pathlib import Path
 
-from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.property_types import PropertyTypes
 from quorate.errors import InputError, Place
 from quorate.families.corosync.config import Cluster, UnmodelledOption
+from quorate.families.corosync.forms import (
+    copies_on_nodes,
+    is_conf,
+    is_status,
+    shows_state,
+    texts_in,
+)
 from quorate.families.corosync.property_types import PROPERTIES
 from quorate.families.corosync.readers.addresses import Addresses
 from quorate.families.corosync.readers.conf_file import parse, qdevice_on, read_conf
@@ -27,13 +33,6 @@ from quorate.families.corosync.readers.status import (
     now_of,
     read_status,
     strange_line,
-)
-from quorate.families.corosync.recognition import (
-    copies_on_nodes,
-    is_conf,
-    is_status,
-    shows_state,
-    texts_in,
 )
 from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.corosync.settings import AGREEMENT
@@ -53,6 +52,8 @@ from quorate.families.kit.health.symptoms import HealthOutput
 from quorate.families.kit.settings import Version
 from quorate.families.kit.supplement import KEYS, Table, supplemented
 from quorate.families.kit.terminal import Output, outputs_in, without_ssh
+from quorate.files.folder import read_text
+from quorate.files.source import shown
 from quorate.text import enumerated, written
 
 MOST_OUTPUTS = 20_000
@@ -117,7 +118,7 @@ def files_in(folder: Path) -> list[Path]:
 
 def outputs_of(text: str, source: str, commands: re.Pattern[str]) -> Iterator[Output]:
     """The command outputs in a text. Raises `InputError` if there are too many."""
-    for count, output in enumerate(outputs_in(text.removeprefix("\ufeff"), commands)):
+    for count, output in enumerate(outputs_in(text, commands)):
         if count == MOST_OUTPUTS:
             reason = f"quorate reads the output of at most {MOST_OUTPUTS} commands; leave some out"
             raise InputError(reason, Place(source, output.line))
@@ -175,10 +176,10 @@ class Texts:
         has_commands = any(output.command for output in outputs)
         is_only_conf = not has_commands or path.suffix == ".conf"
         is_saved_status = shows_state(path) or resembles_status(path)
-        if is_saved_status and not is_conf(path, text.encode("utf-8", "replace")):
+        if is_saved_status and not is_conf(path, text):
             is_only_conf, outputs = False, outputs or [EMPTY_FILE]
         has_conf = any(_CONF.fullmatch(output.command) for output in outputs)
-        if is_only_conf and not has_conf and not is_status(text.encode("utf-8", "replace")):
+        if is_only_conf and not has_conf and not is_status(text):
             is_one = len(outputs) == 1
             self.confs.append((outputs[0] if is_one else Output("", "", 1, text), source))
             return
@@ -187,7 +188,7 @@ class Texts:
 
     def add(self, output: Output, source: str) -> None:
         """Any output that the caller does not read itself."""
-        command, content = output.command, output.text.encode("utf-8", "replace")
+        command, content = output.command, output.text
         place = Place(source, output.line - bool(command))
         if _CONF.fullmatch(command) or (is_conf(Path(), content) and not is_status(content)):
             self.confs.append((output, source))

@@ -2,20 +2,29 @@
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 
 from quorate.checker.snapshot import Snapshot, clause, line_of
 from quorate.errors import InputError, Place
+from quorate.families.corosync.forms import is_status
 from quorate.families.corosync.readers import status as quorum_status
 from quorate.families.kit.health import ceph
 from quorate.families.kit.health.attributes import fault_of
 from quorate.families.kit.health.configured import Configured
-from quorate.families.kit.health.recognition import plain_text
+from quorate.families.kit.health.recognition import form_of_command, plain_text
 from quorate.families.kit.health.symptoms import HealthOutput
 from quorate.families.kit.terminal import Output
 from quorate.text import number_of
 
 NO_QUORUM = "this partition has no quorum"
 
+_PRODUCTS = {
+    "corosync": ("corosync", "corosync"),
+    "qdevice": ("corosync", "corosync"),
+    "manager": ("Pacemaker", "pacemaker"),
+    "ceph": ("Ceph", "proxmox"),
+}
+"""The product and the family of each component whose health commands show members."""
 _CLEAN = r"active\+clean(?:\+(?:scrubbing|deep|snaptrim\w*+))*+$"
 _CEPH_LINE = re.compile(
     r"(?:cluster|id|health|services|mon|mgr|mds|osd|rgw|data|volumes|pools|objects|usage|io"
@@ -54,7 +63,23 @@ _SERVICE = (
 _ATTRIBUTES_OF_NODE = r'<node name="([\w.-]++)">(?:\n<attribute .*)++|([\w.-]++): \S+=.*'
 
 
-def snapshot_of(output: Output, source: str) -> Snapshot:
+def snapshot_of(output: Output, source: str) -> Snapshot | None:
+    """Judge an output. The result has no family if it shows no members, and is None if unknown."""
+    health = HealthOutput.of(output, source)
+    if is_status(output.text):
+        if re.search("(?i)quorum (?:information|provider)|votes:", output.text):
+            return _quorum_snapshot(output, source)
+        health = HealthOutput(form_of_command("pvecm nodes"), output, source)
+    if not health:
+        return None
+    form = health.form
+    is_of_cluster = form and re.search("corosync|pcs|ceph", form.command)
+    component = form.component if form and is_of_cluster else ""
+    snapshot = _health_snapshot(health, *_PRODUCTS.get(component, ("", "")))
+    return replace(snapshot, family="proxmox") if output.command.startswith("pve") else snapshot
+
+
+def _quorum_snapshot(output: Output, source: str) -> Snapshot:
     """Judge the output of corosync-quorumtool -s or pvecm status."""
     try:
         status = quorum_status.read_status(output.in_place, source)
@@ -87,7 +112,7 @@ def snapshot_of(output: Output, source: str) -> Snapshot:
     return snapshot
 
 
-def health_snapshot(health: HealthOutput, product: str, family: str) -> Snapshot:
+def _health_snapshot(health: HealthOutput, product: str, family: str) -> Snapshot:
     """Judge an output that has a healthy form instead of a reader."""
     snapshot, plain = Snapshot(product, family), plain_text(health.output.text)
     if _matches(_NOT_RUNNING, plain):

@@ -14,8 +14,12 @@ from quorate.families.corosync.model import Standing
 from quorate.families.corosync.readers.conf_file import conf_text
 from quorate.families.kit import namespaces
 from quorate.families.kit.cluster import Nodes
-from quorate.families.kit.namespaces import NETWORK, Network, NotSettled
-from quorate.families.kit.namespaces import DaemonError as DaemonError  # noqa: PLC0414
+from quorate.families.kit.namespaces import (
+    NETWORK,
+    DaemonError as DaemonError,  # noqa: PLC0414
+    Network,
+    NotSettled,
+)
 from quorate.text import escaped
 
 type Reports = Mapping[str, Standing]

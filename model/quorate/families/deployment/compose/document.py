@@ -7,13 +7,13 @@ from dataclasses import replace
 from itertools import islice
 from pathlib import Path
 
-from quorate.checker.files import shown
 from quorate.errors import InputError
 from quorate.families.deployment.compose.recognition import DEFAULT_NAMES
 from quorate.families.deployment.reading import ALL, Reading
 from quorate.families.deployment.recognition import MOST_FILES, text_of
 from quorate.families.deployment.records import Text
 from quorate.families.deployment.values import Value, from_environment, from_yaml
+from quorate.files.source import shown
 
 RESOLVED = "check the output of: docker compose config"
 

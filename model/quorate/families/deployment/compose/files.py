@@ -8,8 +8,9 @@ from itertools import islice
 from pathlib import Path, PurePosixPath
 
 from quorate.families.deployment.reading import Reading
-from quorate.families.deployment.recognition import MOST_BYTES, MOST_FILES
+from quorate.families.deployment.recognition import MOST_FILES
 from quorate.families.deployment.records import Files, Text
+from quorate.families.deployment.sources import LIMIT
 
 
 @dataclass(frozen=True)
@@ -43,7 +44,7 @@ class Mount:
 
 
 def _is_executable(file: Path) -> bool:
-    return not file.suffix and file.stat().st_size > MOST_BYTES
+    return not file.suffix and file.stat().st_size > LIMIT.size
 
 
 class Copies(Files):

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from itertools import combinations
 from pathlib import Path, PurePosixPath
 
-from quorate.checker.files import shown
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.deployment.compose.document import RESOLVED, launchers, pairs, resolved
@@ -28,6 +27,7 @@ from quorate.families.deployment.records import Deployment, Instance, Text, volu
 from quorate.families.kit.cluster import MOST_NODES
 from quorate.families.kit.runs import named
 from quorate.families.kit.scheduling import Limit, Scheduling
+from quorate.files.source import shown
 from quorate.text import LISTED, abridged, enumerated
 
 _ADDRESS = re.compile(r"(?<![\w.$-])(?:\d++(?:\.\d++){3}(?!/\d)|[a-z][\w.-]*+(?=:\d{4,5}\b))")

@@ -5,9 +5,9 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
-from quorate.checker.files import shown
 from quorate.errors import InputError, input_arguments
 from quorate.families.deployment.recognition import text_of
+from quorate.files.source import shown
 
 SMALLER = "save only the database's namespace, with kubectl get -n NAMESPACE"
 

@@ -10,7 +10,6 @@ from itertools import islice
 from pathlib import Path
 
 from quorate.checker.candidates import has_cluster_word
-from quorate.checker.files import exported_text, first_bytes, is_standard_input, shown
 from quorate.errors import InputError
 from quorate.families.deployment.export import export_command
 from quorate.families.deployment.kubernetes.formats import (
@@ -23,9 +22,10 @@ from quorate.families.deployment.kubernetes.formats import (
 )
 from quorate.families.deployment.recognition import MOST_FILES, files_below, text_of
 from quorate.families.deployment.sources import Source
+from quorate.files.folder import peek
+from quorate.files.source import Limit, shown
 lazy from quorate.families.deployment.kubernetes import documents, selection
 
-MOST_BYTES = 16 * 1024 * 1024
 _KIND = re.compile(r"""(?m)^["']?kind["']?: ++["']?(\w++)""")
 _WORDS = {"patroni": "patroni|spilo", "sentinel": "sentinel", "etcd": "etcd"}
 
@@ -33,8 +33,7 @@ _WORDS = {"patroni": "patroni|spilo", "sentinel": "sentinel", "etcd": "etcd"}
 class Kubernetes(Source):
     kind = "kubernetes"
     reader = f"{__package__}.reader"
-    most_bytes = MOST_BYTES
-    smaller = SMALLER
+    limit = Limit(16 * 1024 * 1024, SMALLER)
 
     def recognises(self, text: str) -> bool:
         """A static pod of kubeadm is the file of one host, which the etcd family reads itself."""
@@ -44,7 +43,7 @@ class Kubernetes(Source):
         return not is_static or bool(re.search(r"(?i)kind: (?:Stateful|Replica)Set|patroni", text))
 
     def deploys(self, family: str, path: Path, text: str) -> bool:
-        if not (OBJECT.search(text) and (is_standard_input(path) or has_cluster_word(path))):
+        if not (OBJECT.search(text) and has_cluster_word(path)):
             return False
         try:
             objects = (
@@ -73,10 +72,7 @@ SOURCE = Kubernetes()
 
 
 def _all(path: Path) -> str:
-    content = first_bytes(path, MOST_BYTES + 1)
-    if len(content) > MOST_BYTES:
-        raise InputError(f"this file is longer than {MOST_BYTES >> 20} MiB; {SMALLER}", shown(path))
-    return exported_text(content, shown(path)).replace("\r\n", "\n")
+    return peek(path).text(Kubernetes.limit)
 
 
 def _why_no_cluster(path: Path) -> InputError | None:

@@ -504,11 +504,17 @@ SHOWS_SERVICES = (
     r"systemctl(?: -\S+)* (?:status|is-active|is-enabled)(?P<units>(?: .*)?)"
     r"|service (?P<unit>\S+) status|systemctl(?: list-units)? (?:--failed|--state[ =]failed)"
 )
+UNIT_STATES = "active|inactive|failed|activating|deactivating"
 SERVICES_SIGN = (
     r"Loaded: .*\n(?:.*\n){0,6}Active: |Unit \S++ could not be found"
-    r"|\A(?:(?:active|inactive|failed|activating)\n?)++\Z"
+    rf"|\A(?:(?:{UNIT_STATES})\n?)++\Z"
 )
-UNIT_STATUS_SIGN = r"Active: [a-z]++ \(|Unit \S++ could not be found"
+UNIT_STATUS_SIGN = (
+    r"Active: [a-z]++ \(|Unit \S++ could not be found|Job for \S++ failed"
+    r"|.{0,500}?  (?:Exited|Restarting) \([1-9]"
+    rf"|(?:\S )?\S+\.service ++loaded |\A(?:(?:{UNIT_STATES})\n*+)++\Z"
+    r"|(?:[\w\[].{0,200}?[#$]|\$) (?:sudo |ssh \S++ )*+systemctl (?:is-active|is-failed|status) "
+)
 SERVICES: dict[str, Component] = {
     "corosync": "corosync",
     "corosync-qdevice": "qdevice",

@@ -4,10 +4,10 @@ import os
 import re
 from pathlib import Path
 
-from quorate.checker.family import HEAD, head_of
-from quorate.checker.files import beginning
+from quorate.checker.family import HEAD
 from quorate.families.kit.empty_files import is_failed_output
 from quorate.families.kit.health.forms import FORMS, SERVICES_SIGN, SHOWS_SERVICES, HealthyForm
+from quorate.files.folder import peek
 
 HEALTH_COMMANDS = "|".join(
     [*(form.command for form in FORMS), re.sub(r"\?P<\w+>", "?:", SHOWS_SERVICES)]
@@ -36,12 +36,11 @@ _PRODUCT_SIGN = r"Quorate: (?:Yes|No)$|(?:\* )?Current DC: |lrm \S++ \("
 """The main status of corosync, Pacemaker or Proxmox VE, which has a reader of its own."""
 _UNIT_STATE = r"(?:[\w.-]++: |> )?Active: [a-z]++ \("
 INTERFACES_SIGN = r"\d++: \S+: <[A-Z,_-]*+> mtu |lo UNKNOWN (?:127\.|::1)"
-_COLOUR = re.compile(r"\x1b\[[\d;]*+m")
 
 
 def plain_lines(text: str) -> dict[int, str]:
-    """The lines that have text, by their offsets, without colours and with single spaces."""
-    lines = (" ".join(line.split()) for line in _COLOUR.sub("", text).split("\n"))
+    """The lines that have text, by their offsets, with single spaces."""
+    lines = (" ".join(line.split()) for line in text.split("\n"))
     return {
         offset: line[:_LONGEST_LINE]
         for offset, line in enumerate(lines)
@@ -93,18 +92,17 @@ def resembles_status(path: Path) -> bool:
     is_named = bool(is_of_command or re.search(_STATUS_NAME, path.name))
     if not (may_be_output(path) or (is_named and path.suffix == ".md")) or is_failed_output(path):
         return False
-    text = beginning(head_of(path), HEAD)
+    text = peek(path).head[:HEAD]
     if not text.strip() or "\0" in text or text.startswith("#!"):
         return False
     return is_named or has_any_status(plain_text(text))
 
 
-def shows_health(path: Path, head: bytes | None = None) -> bool:
+def shows_health(path: Path, text: str | None = None) -> bool:
     """Whether a file has a health command or its output, or what a failed one has left."""
     if not may_be_output(path) or not os.path.isfile(path):
         return False
-    head = head_of(path) if head is None else head
-    lines = plain_lines(re.sub(r"\r\n?", "\n", beginning(head, len(head))))
+    lines = plain_lines(text or peek(path).head[:HEAD])
     plain = "\n".join(lines.values())
     typed = rf"(?:\S.{{0,200}}?)?[#$>] (?:sudo )?(?:/\S*/)?{UNMISTAKABLE_COMMANDS}"
     typed += r"|\S*@.{0,200}?[#$] (?:sudo )?(?:ping |ip(?: -\S+)* a(?:ddr|ddress)?\b)"

@@ -7,7 +7,6 @@ from xml.parsers import expat
 
 from quorate.errors import InputError, Place
 
-MOST_BYTES = 16 * 1024 * 1024
 MOST_ELEMENTS = 300_000
 MOST_DEPTH = 40
 _BROKEN_NAME = re.compile(r'\s(?:id|name|node|uname|target|type|attribute|devices)="[^"\n<]*+\n')

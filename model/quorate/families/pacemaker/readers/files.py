@@ -6,18 +6,16 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-from quorate.checker.family import HEAD, head_of
-from quorate.checker.files import exported_text, read_bytes, shown
 from quorate.checker.note_types import doubts_of
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.corosync.config import Cluster, Node
+from quorate.families.corosync.forms import copies_on_nodes, is_node_folder
 from quorate.families.corosync.note_types import NOTES as COROSYNC_NOTES
 from quorate.families.corosync.readers import conf_file
 from quorate.families.corosync.readers.addresses import Addresses
 from quorate.families.corosync.readers.files import with_settings
 from quorate.families.corosync.readers.health import with_present_faults
-from quorate.families.corosync.recognition import copies_on_nodes, is_node_folder
 from quorate.families.corosync.settings import default
 from quorate.families.kit.cluster import Now
 from quorate.families.kit.supplement import KEYS, Table
@@ -31,7 +29,7 @@ from quorate.families.pacemaker.property_types import PROPERTIES
 from quorate.families.pacemaker.readers.cib import Cib
 from quorate.families.pacemaker.readers.convert import cluster_options, convert
 from quorate.families.pacemaker.readers.crm import parse_crm
-from quorate.families.pacemaker.readers.elements import MOST_BYTES, Element, parse_xml
+from quorate.families.pacemaker.readers.elements import Element, parse_xml
 from quorate.families.pacemaker.readers.health import (
     cluster_health,
     component_users,
@@ -67,6 +65,8 @@ from quorate.families.pacemaker.recognition import (
     scripts_in,
     statuses_in,
 )
+from quorate.files.folder import read_text
+from quorate.files.source import Limit, shown
 from quorate.text import enumerated, written
 
 _MOST_NOTES = 100
@@ -82,6 +82,7 @@ _IN_REPORTS = (
     "etc/default/sbd",
     "sos_commands/corosync/corosync-quorumtool_-s",
 )
+_LIMIT = Limit(16 * 1024 * 1024, "save only this cluster's CIB, with cibadmin --query")
 
 
 def read_files(paths: Sequence[Path], supplement: Path | None = None) -> tuple[Config, list[Note]]:
@@ -94,12 +95,11 @@ def read_files(paths: Sequence[Path], supplement: Path | None = None) -> tuple[C
         first, others, notes = _in_folder(first)
     parts, scripts = Parts(), []
     for path in (first, *others):
-        content, source = read_bytes(path, MOST_BYTES), shown(path)
-        form = form_of(path, content[:HEAD])
+        text, source, form = read_text(path, _LIMIT), shown(path), form_of(path)
         if form == "commands":
-            scripts.append((source, exported_text(content, source)))
+            scripts.append((source, text))
         else:
-            parts.add(exported_text(content, source), source, form)
+            parts.add(text, source, form)
     if scripts and (parts.cibs or parts.pcs_parts or parts.statuses):
         raise InputError(_ONLY_COMMANDS, scripts[0][0])
     build = read_scripts(scripts) if scripts else None
@@ -113,7 +113,7 @@ def _in_folder(folder: Path) -> tuple[Path, list[Path], list[Note]]:
     scripts: list[Path] = []
     if not cibs and (cibs := scripts_in(folder))[1:] and (scripts := in_numbered_order(cibs)):
         cibs = scripts[:1]
-    elif cibs[1:] and form_of(cibs[0], head_of(cibs[0])) == "commands":
+    elif cibs[1:] and form_of(cibs[0]) == "commands":
         names = enumerated([written(path.name) for path in cibs[:5]])
         reason = f"this folder has several build scripts ({names}); list them in the order they run"
         raise InputError(reason, shown(folder))

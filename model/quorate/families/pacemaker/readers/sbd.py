@@ -90,7 +90,7 @@ def read_sbd(
     doubts = [*_unusable_disks(texts, nodes)]
     for (source, whole), host in zip(texts, hosts or [""] * len(texts), strict=True):
         own = {}
-        for number, line in enumerate(whole.lstrip("\ufeff").splitlines(), 1):
+        for number, line in enumerate(whole.splitlines(), 1):
             place = Place(source, number)
             if match := _ASSIGNMENT.match(line):
                 if match[1] in SBD_VARIABLES_READ:

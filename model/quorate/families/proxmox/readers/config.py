@@ -4,7 +4,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.corosync.config import Cluster, Refused
@@ -33,6 +32,7 @@ from quorate.families.proxmox.readers.storage import (
 )
 from quorate.families.proxmox.readers.syntax import File, Report, Section
 from quorate.families.proxmox.rules import members, with_dropped
+from quorate.files.source import shown
 from quorate.text import written
 
 _GROWING = ("zfspool", "rbd", "cephfs", "nfs", "cifs", "glusterfs")

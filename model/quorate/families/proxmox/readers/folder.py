@@ -7,15 +7,14 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from quorate.checker.family import head_of
-from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.corosync.recognition import (
+from quorate.families.corosync.forms import (
     copies_on_nodes,
     is_conf,
     is_status,
     shows_votes,
+    telling_text,
     texts_in,
 )
 from quorate.families.corosync.saved_statuses import saved_statuses
@@ -43,6 +42,7 @@ from quorate.families.proxmox.readers.layout import (
 )
 from quorate.families.proxmox.readers.pasted import Shown
 from quorate.families.proxmox.readers.syntax import File, Report
+from quorate.files.source import shown
 from quorate.text import written
 
 
@@ -123,7 +123,7 @@ class _Paths:
 
 
 def _has_output(path: Path) -> bool:
-    is_quorum = path.name not in FILES and is_status(head_of(path))
+    is_quorum = path.name not in FILES and is_status(telling_text(path))
     return is_quorum or bool(pasted_text(path)) or shows_state(path)
 
 

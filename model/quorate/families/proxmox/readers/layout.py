@@ -4,8 +4,7 @@ import os
 import re
 from pathlib import Path
 
-from quorate.checker.family import head_of
-from quorate.families.corosync.recognition import texts_in, with_rest
+from quorate.families.corosync.forms import telling_text, texts_in
 from quorate.families.kit.health.recognition import may_be_output, shows_health
 
 HA_FILES = ("resources.cfg", "groups.cfg", "rules.cfg", "manager_status")
@@ -21,42 +20,34 @@ SUBFOLDERS = (
     *("ceph", "firewall", "mapping", "sdn", "virtual-guest"),
 )
 _PASTED = (
-    rb"(?m)[#$>] ++(?:sudo )?(?:ha-manager |(?:qm|pct) config |pves[mr] |pveceph "
-    rb"|cat /etc/pve/(?!corosync))|^[ \t]*+(?:lrm \S++ \(|==== general system info)"
-    rb"|^[ \t]*+(?:quorum (?:OK\s*$|No quorum on )|service (?:vm|ct):[0-9]++ \()"
+    r"(?m)[#$>] ++(?:sudo )?(?:ha-manager |(?:qm|pct) config |pves[mr] |pveceph "
+    r"|cat /etc/pve/(?!corosync))|^[ \t]*+(?:lrm \S++ \(|==== general system info)"
+    r"|^[ \t]*+(?:quorum (?:OK\s*$|No quorum on )|service (?:vm|ct):[0-9]++ \()"
 )
 _STATE = (
-    rb"(?m)[#$] ++(?:sudo )?pvecm status\b|^(?:Name +Type +Status|JobID +Enabled|proxmox-ve:) "
-    rb"|^pve-manager/|\A.{0,200}[#$] date\b.*+\n.*+\s*+\Z"
-    rb"|[#$] ++(?:sudo )?ceph (?:osd|mon) (?:tree|df tree|dump|pool ls|crush rule dump)"
+    r"(?m)[#$] ++(?:sudo )?pvecm status\b|^(?:Name +Type +Status|JobID +Enabled|proxmox-ve:) "
+    r"|^pve-manager/|\A.{0,200}[#$] date\b.*+\n.*+\s*+\Z"
+    r"|[#$] ++(?:sudo )?ceph (?:osd|mon) (?:tree|df tree|dump|pool ls|crush rule dump)"
 )
 
 
-def pasted_text(path: Path) -> bytes:
+def pasted_text(path: Path) -> str:
     """The text of a terminal or report with more of Proxmox VE than its quorum; else empty."""
-    if not _may_be_text(path):
-        return b""
-    text = _plain(with_rest(path, head_of(path)))
-    return text if re.search(_PASTED, text) else b""
+    text = telling_text(path) if _may_be_text(path) else ""
+    return text if re.search(_PASTED, text) else ""
 
 
 def shows_state(path: Path) -> bool:
     """Whether a text has a status that belongs to a cluster only because it is in its folder."""
     if not _may_be_text(path):
         return False
-    head = with_rest(path, head_of(path))
-    return bool(re.search(_STATE, _plain(head))) or shows_health(path, head)
+    text = telling_text(path)
+    return bool(re.search(_STATE, text)) or shows_health(path, text)
 
 
 def _may_be_text(path: Path) -> bool:
     is_output = may_be_output(path) and path.name not in FILES
     return is_output and "priv" not in Path(os.path.realpath(path)).parts[-3:]
-
-
-def _plain(text: bytes) -> bytes:
-    """Make the starts of lines searchable, whatever the encoding and the line ends."""
-    text = text.replace(b"\0", b"").lstrip(b"\xef\xbb\xbf\xfe\xff")
-    return re.sub(rb"\r\n?", b"\n", text)
 
 
 def holds_pastes(path: Path) -> bool:
@@ -71,10 +62,10 @@ def absolute(path: Path) -> Path:
     return Path(os.path.realpath(path.parent), path.name)
 
 
-def head_of_conf(path: Path) -> bytes:
+def head_of_conf(path: Path) -> str:
     """The start of a file that may be a renamed corosync.conf. Other files are not read, so that no
     key is opened."""
-    return head_of(path) if path.suffix == ".conf" and "priv" not in path.parts[-3:] else b""
+    return telling_text(path) if path.suffix == ".conf" and "priv" not in path.parts[-3:] else ""
 
 
 def is_guest_file(path: Path) -> bool:

@@ -7,7 +7,6 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from pathlib import Path
 
-from quorate.checker.files import read_text, shown
 from quorate.errors import Place
 from quorate.families.corosync.readers import files as reading
 from quorate.families.corosync.readers.files import (
@@ -29,6 +28,8 @@ from quorate.families.proxmox.readers.syntax import File, Section
 from quorate.families.proxmox.readers.times import times_in
 from quorate.families.proxmox.settings import RULE_TYPES, exists
 from quorate.families.proxmox.value_types import NODE, items
+from quorate.files.folder import read_text
+from quorate.files.source import shown
 
 _FILE_OF = {
     "ha-manager config": "resources.cfg",
@@ -167,7 +168,7 @@ class Shown:
 
     def add_file(self, path: Path) -> None:
         source, host = shown(path), ""
-        text = re.sub(r"\r{1,2}\n|\r", "\n", read_text(path))
+        text = read_text(path).replace("\r", "\n")
         outputs = [*outputs_of(_OF_REPORT.sub("", text), source, _COMMANDS)]
         for output in outputs or [reading.EMPTY_FILE]:
             if output.command == "hostname":

@@ -12,7 +12,6 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import Any, Literal
 
-from quorate.checker.files import decoded, first_bytes, record_read, shown
 from quorate.checker.note_types import doubts_of
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
@@ -23,9 +22,11 @@ from quorate.families.proxmox.config import MOST_GUESTS, Help, UnmodelledForGues
 from quorate.families.proxmox.note_types import NOTES
 from quorate.families.proxmox.settings import Scope, Table, default, exists, modelled_types
 from quorate.families.proxmox.value_types import SWITCH
+from quorate.files.folder import read_text
+from quorate.files.source import Limit, shown
 from quorate.text import abridged, enumerated
 
-MOST_BYTES = 1024 * 1024
+_LIMIT = Limit(1024 * 1024, "/etc/pve has no such file, so copy it again")
 """The cluster file system holds no longer file."""
 MOST_NOTES = 20
 """Of one kind, about one file or about the files of all guests."""
@@ -46,12 +47,7 @@ class File:
 
     @classmethod
     def read(cls, path: Path) -> File:
-        content, source = first_bytes(path, MOST_BYTES + 1), shown(path)
-        if len(content) > MOST_BYTES:
-            place = Place(source, content.count(b"\n", 0, MOST_BYTES) + 1)
-            raise InputError("this file exceeds the 1 MiB limit of /etc/pve; copy it again", place)
-        record_read(path)
-        return cls(source, decoded(content, source).removeprefix("\ufeff"))
+        return cls(shown(path), read_text(path, _LIMIT))
 
     def lines(self) -> Iterator[tuple[Place, str]]:
         """The lines that are not comments, with their places. Non-Linux line endings come from

@@ -6,7 +6,6 @@ from dataclasses import dataclass, replace
 from itertools import product
 from pathlib import Path
 
-from quorate.checker.files import shown as shown_path
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place, input_arguments
 from quorate.families.deployment.hosts import TOP, Process, host_names, is_loopback, remote
@@ -30,6 +29,7 @@ from quorate.families.sentinel.readers.setups import Directive, Setup, read_setu
 from quorate.families.sentinel.readers.status import Status, entries_in
 from quorate.families.sentinel.settings import AGREEMENT
 from quorate.families.sentinel.timers import FAILOVER_TIMEOUT, REPLICATION_TIMERS
+from quorate.files.source import shown as shown_path
 
 _SERVER_SETTINGS = {
     "priority": ("replica-priority",),

@@ -10,7 +10,6 @@ from tomlkit.exceptions import TOMLKitError
 from tomlkit.items import AoT, InlineTable
 
 from quorate.checker.comparison import changed_lines
-from quorate.checker.files import read_text
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
 from quorate.families.windows.config import Dependency, is_moved, name_pattern
@@ -23,6 +22,7 @@ from quorate.families.windows.readers.spellings import ALIASES
 from quorate.families.windows.readers.toml_writer import on_one_line
 from quorate.families.windows.readers.wait_keys import write_wait_keys
 from quorate.families.windows.readers.writing import comparable_text
+from quorate.files.folder import peek, read_text
 from quorate.report.excerpts import Vocabulary
 from quorate.report.patches import quotable_diff
 
@@ -121,7 +121,7 @@ def edited_file(before: Imported, after: Imported) -> tuple[str, str, str]:
     if text is None:
         path, text = before.beside or NEW_SUPPLEMENT, ""
         if before.beside is not None and Path(path).is_file():
-            text = read_text(Path(path)).removeprefix("\ufeff")
+            text = read_text(Path(path))
         keys, settings = dict(_NOT_EXPORTED), tomlkit.parse(text)
         if "nodes" in settings:
             keys["nodes"] = {"site": True}
@@ -134,7 +134,8 @@ def edited_file(before: Imported, after: Imported) -> tuple[str, str, str]:
         edited = _edited(text, old, new, obsolete)
         if spelled_out(parse_native(edited, path)) != new:
             raise InputError("the edited file describes a different cluster")
-    return path, text, edited
+    line_end = "\r\n" if b"\r" in peek(Path(path)).content else "\n"
+    return path, text.replace("\n", line_end), edited.replace("\n", line_end)
 
 
 def spelled_out(imported: Imported) -> dict[str, Any]:
@@ -179,8 +180,7 @@ def _edited(text: str, old: Any, new: Any, obsolete: Callable[[str, int, Any], b
                 del rows[index]
                 if not rows:
                     del file[key]
-    edited = tomlkit.dumps(file)
-    return re.sub(r"\r?\n", "\r\n", edited) if "\r\n" in text else edited
+    return tomlkit.dumps(file)
 
 
 def _update(

@@ -2,10 +2,12 @@
 
 from collections.abc import Collection, Iterable, Sequence
 
-from quorate.families.kit.names import bare as bare  # noqa: PLC0414
-from quorate.families.kit.names import nearest as nearest  # noqa: PLC0414
-from quorate.families.kit.names import one_of as one_of  # noqa: PLC0414
-from quorate.families.kit.names import rejected
+from quorate.families.kit.names import (
+    bare as bare,  # noqa: PLC0414
+    nearest as nearest,  # noqa: PLC0414
+    one_of as one_of,  # noqa: PLC0414
+    rejected,
+)
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
 
 

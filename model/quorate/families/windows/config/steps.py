@@ -7,10 +7,13 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import assert_never
 
-from quorate.families.kit.names import StepError as StepError  # noqa: PLC0414
-from quorate.families.kit.names import names_in, one_of
-from quorate.families.kit.steps import MOST_STEPS as MOST_STEPS  # noqa: PLC0414
+from quorate.families.kit.names import (
+    StepError as StepError,  # noqa: PLC0414
+    names_in,
+    one_of,
+)
 from quorate.families.kit.steps import (
+    MOST_STEPS as MOST_STEPS,  # noqa: PLC0414
     MOVE_KINDS,
     Half,
     UnknownStep,

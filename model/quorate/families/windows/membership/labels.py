@@ -5,8 +5,7 @@ from collections.abc import Mapping
 from functools import lru_cache
 
 from quorate.families.windows.config import Cluster
-from quorate.system import ActionLabel as AnyLabel
-from quorate.system import action_name
+from quorate.system import ActionLabel as AnyLabel, action_name
 
 
 class ActionLabel(AnyLabel):

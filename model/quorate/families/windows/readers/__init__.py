@@ -5,37 +5,30 @@ import pathlib
 from collections.abc import Sequence
 from dataclasses import replace
 
-from quorate.checker.files import (
-    MOST_BYTES,
-    MOST_EXPORTED_BYTES,
-    beginning,
-    decoded,
-    exported_text,
-    first_bytes,
-    is_standard_input,
-    record_read,
-    refuse_long,
-    shown,
-)
-from quorate.checker.notes import Note, NoteKind
-from quorate.errors import STANDARD_INPUT, InputError
+from quorate.checker.notes import Note as Note, NoteKind as NoteKind
+from quorate.errors import InputError
 from quorate.families.windows.readers.detect import (
     EXPORT_FORMATS,
-    LOOKED_AT,
     Format,
     format_of,
     is_zip_file,
     not_read,
 )
-from quorate.families.windows.readers.document import document
-from quorate.families.windows.readers.imported import Imported
-from quorate.families.windows.readers.key import Touches, key_path
-from quorate.families.windows.readers.native import parse_native, read_document, read_native
+from quorate.families.windows.readers.document import document as document
+from quorate.families.windows.readers.imported import Imported as Imported
+from quorate.families.windows.readers.key import Touches as Touches, key_path as key_path
+from quorate.families.windows.readers.native import (
+    parse_native as parse_native,
+    read_document as read_document,
+    read_native as read_native,
+)
 from quorate.families.windows.readers.remarks import encoding_notes
-from quorate.families.windows.readers.schema import json_schema
+from quorate.families.windows.readers.schema import json_schema as json_schema
 from quorate.families.windows.readers.supplement import Supplement, read_supplement
-from quorate.families.windows.readers.unmodelled import Unmodelled
-from quorate.families.windows.readers.writing import native_text
+from quorate.families.windows.readers.unmodelled import Unmodelled as Unmodelled
+from quorate.families.windows.readers.writing import native_text as native_text
+from quorate.files.folder import sharing_files, take
+from quorate.files.source import EXPORT, MOST_BYTES, SourceFile, is_standard_input, shown
 lazy from quorate.families.windows.readers.archive import read_archive
 lazy from quorate.families.windows.readers.exports.reading import read_export
 lazy from quorate.families.windows.readers.folder import EXPORT_SUFFIXES, entries_of, read_folder
@@ -59,25 +52,8 @@ lazy from quorate.families.windows.readers.unrecognised import (
     other_folder,
 )
 
-__all__ = [
-    "Imported",
-    "Note",
-    "NoteKind",
-    "Touches",
-    "Unmodelled",
-    "document",
-    "json_schema",
-    "key_path",
-    "native_text",
-    "parse_native",
-    "read_all",
-    "read_cluster",
-    "read_clusters",
-    "read_document",
-    "read_native",
-]
 
-
+@sharing_files()
 def read_cluster(
     path: pathlib.Path, beside: pathlib.Path | None = None, of_groups: Sequence[pathlib.Path] = ()
 ) -> Imported:
@@ -85,7 +61,6 @@ def read_cluster(
     the standard input if the path is `-`. `beside` is a supplement, which adds what an export does
     not contain. `of_groups` are SQL Server's scripts and query results about availability groups.
     Raises only `InputError`."""
-    _refuse_second_reading([path, beside])
     supplement = None if beside is None else read_supplement(beside)
     if not is_standard_input(path) and os.path.isdir(path):
         imported = _read_folder(path, beside, supplement, of_groups)
@@ -109,32 +84,33 @@ def _group_texts(
 def _read_file(
     path: pathlib.Path, supplement: Supplement | None, of_groups: Sequence[pathlib.Path]
 ) -> Imported:
-    content = first_bytes(path, MOST_EXPORTED_BYTES + 1)
-    record_read(path)
+    file = take(path)
+    # A long file of SQL Server is refused before any reader has parsed it.
+    if file.size > MOST_BYTES and is_about_groups(file):
+        texts_of([path])
     try:
-        return _read_content(content, shown(path), supplement, of_groups)
+        return _read_content(file, supplement, of_groups)
     except InputError as error:
-        source, head = shown(path), beginning(content, MOST_BYTES)
-        if is_build_script(source, head):
-            return read_script(content, source, supplement, of_groups=of_groups)
-        if is_about_groups(source, head):
-            refuse_long(content, MOST_BYTES, source)
-            files = [(source, exported_text(content, source)), *texts_of(of_groups)]
-            return read_alone(files, source, supplement)
+        source, text = file.source, file.skimmed[:MOST_BYTES]
+        if is_build_script(source, text):
+            return read_script(file, supplement, of_groups=of_groups)
+        if is_about_groups(file):
+            return read_alone(texts_of([path, *of_groups]), source, supplement)
         suffix = path.suffix.lower()
-        is_damaged = (
-            suffix == ".json" and content.strip() and isinstance(error.__cause__, ValueError)
-        )
-        is_long = suffix in EXPORT_SUFFIXES and len(content) > MOST_EXPORTED_BYTES
-        if suffix == ".toml" or is_damaged or is_long or error.place.source != source:
+        is_damaged = suffix == ".json" and text.strip() and isinstance(error.__cause__, ValueError)
+        is_long = suffix in EXPORT_SUFFIXES and file.size > EXPORT.size
+        is_unreadable = file.size and not text
+        if suffix == ".toml" or is_damaged or is_long or is_unreadable:
             raise
-        raise other_file(path, head) or error from error.__cause__
+        if error.place.source != source:
+            raise
+        raise other_file(path, text) or error from error.__cause__
 
 
 def _read_content(
-    content: bytes, source: str, supplement: Supplement | None, of_groups: Sequence[pathlib.Path]
+    file: SourceFile, supplement: Supplement | None, of_groups: Sequence[pathlib.Path]
 ) -> Imported:
-    file_format = format_of(source, beginning(content, LOOKED_AT))
+    source, file_format = file.source, format_of(file.source, file.head)
     if file_format is Format.NATIVE:
         if supplement is not None:
             raise InputError(
@@ -142,15 +118,13 @@ def _read_content(
                 "this cluster file instead",
                 source,
             )
-        refuse_long(content, MOST_BYTES, source)
-        imported = parse_native(decoded(content, source), source)
+        imported = parse_native(file.text(), source)
     elif file_format in EXPORT_FORMATS:
-        refuse_long(content, MOST_EXPORTED_BYTES, source)
-        files = [(source, exported_text(content, source))]
+        files = [(source, file.text(EXPORT))]
         imported = read_export(files, source, supplement, (), _group_texts(of_groups, supplement))
     else:
         raise not_read(file_format, source)
-    return replace(imported, notes=(*imported.notes, *encoding_notes(content, source)))
+    return replace(imported, notes=(*imported.notes, *encoding_notes(file)))
 
 
 def _read_folder(
@@ -173,7 +147,7 @@ def _read_folder(
         raise other_folder(path) or error from error.__cause__
     # Beside a build script, the same files would count as unread.
     for file in folder.paths:
-        record_read(file)
+        take(file)
     return replace(imported, notes=(*imported.notes, *folder.notes))
 
 
@@ -187,29 +161,6 @@ def _read_archive(
     except InputError as error:
         raise other_archive(path, folder.files) or error from error.__cause__
     return replace(imported, notes=(*imported.notes, *folder.notes))
-
-
-def _refuse_second_reading(paths: Sequence[pathlib.Path | None]) -> None:
-    if sum(map(is_standard_input, paths)) > 1:
-        raise InputError(
-            "it can be read only once; name - once, and save the other input as a file",
-            STANDARD_INPUT,
-        )
-
-
-def read_all(paths: Sequence[pathlib.Path], beside: pathlib.Path | None = None) -> list[Imported]:
-    """The cluster in each file, as from `read_cluster`. Raises a single `InputError` with
-    everything that is wrong in any of them."""
-    _refuse_second_reading([*paths, *[beside] * len(paths)])
-    imported, refused = list[Imported](), list[InputError]()
-    for path in paths:
-        try:
-            imported.append(read_cluster(path, beside))
-        except InputError as error:
-            refused.append(error)
-    if refused:
-        raise refused[0].and_others([*refused[0].others, *refused[1:]])
-    return imported
 
 
 def read_clusters(folder: pathlib.Path) -> tuple[Imported, ...]:

@@ -9,25 +9,17 @@ from itertools import takewhile
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZIP_STORED, BadZipFile, ZipFile, ZipInfo
 
-from quorate.checker.files import (
-    MOST_BYTES,
-    MOST_EXPORTED_BYTES,
-    beginning,
-    exported_text,
-    printable,
-    refuse_long,
-    shown,
-)
 from quorate.errors import InputError
 from quorate.families.windows.readers.folder import (
     ExportFolder,
-    File,
     Skipped,
     export_in,
     refuse_many_files,
     skipped_folder,
 )
-from quorate.families.windows.readers.sql_server.script import is_setup_script
+from quorate.families.windows.readers.sql_server.script import SQL_LIMIT, is_setup_script
+from quorate.files.source import MOST_EXPORTED_BYTES, SourceFile, shown
+from quorate.text import printable
 
 MOST_MEMBERS = 100_000
 MOST_UNPACKED_BYTES = 4 * MOST_EXPORTED_BYTES
@@ -52,22 +44,19 @@ def read_archive(path: Path) -> ExportFolder:
         raise InputError(reason, shown(path)) from error
 
 
-def _group_script(entry: File | Skipped) -> tuple[str, str] | None:
+def _group_script(entry: SourceFile | Skipped) -> tuple[str, str] | None:
     """Return the name and the text of a T-SQL script about availability groups."""
     if isinstance(entry, Skipped) or entry.path.suffix.lower() != ".sql":
         return None
-    name, content = shown(entry.path), entry.first_bytes(MOST_BYTES + 1)
-    if not is_setup_script(name, beginning(content, MOST_BYTES)):
-        return None
-    refuse_long(content, MOST_BYTES, name)
-    return name, exported_text(content, name)
+    is_script = is_setup_script(entry.source, entry.skimmed)
+    return (entry.source, entry.text(SQL_LIMIT)) if is_script else None
 
 
 class _Archive:
     def __init__(self, opened: ZipFile, path: Path) -> None:
         self._opened, self._path, self._unpacked = opened, path, 0
 
-    def entries(self) -> Iterator[File | Skipped]:
+    def entries(self) -> Iterator[SourceFile | Skipped]:
         """Yield the top-level files and folders, below any folders that enclose everything."""
         if len(self._opened.infolist()) > MOST_MEMBERS:
             raise self._refused(f"has more than {MOST_MEMBERS:,} entries")
@@ -75,20 +64,24 @@ class _Archive:
         folders = [parts[:-1] for parts, _ in members]
         levels = map(set, zip(*folders, strict=False))
         depth = len([*takewhile(lambda names: len(names) == 1, levels)])
-        by_entry = defaultdict[tuple[Path, bool], list[File]](list)
+        by_entry = defaultdict[tuple[Path, bool], list[SourceFile]](list)
         for parts, info in sorted(members, key=lambda member: (member[0][:-1], member[0][-1])):
-            file = File(self._path.joinpath(*parts), partial(self._first_bytes, info))
+            self._refuse_unusable(info)
+            read = partial(self._first_bytes, info)
+            file = SourceFile(self._path.joinpath(*parts), info.file_size, read)
             by_entry[self._path.joinpath(*parts[: depth + 1]), len(parts) > depth + 1].append(file)
         refuse_many_files(len(by_entry), shown(self._path))
         for (path, is_folder), files in sorted(by_entry.items()):
             yield from [skipped_folder(path, files)] if is_folder else files
 
-    def _first_bytes(self, info: ZipInfo, count: int) -> bytes:
+    def _refuse_unusable(self, info: ZipInfo) -> None:
         if info.flag_bits & _ENCRYPTED:
             raise self._refused("is encrypted")
         # With other methods, zipfile does not limit how much one read decompresses.
         if info.compress_type not in {ZIP_STORED, ZIP_DEFLATED}:
             raise self._refused("uses a compression method other than Deflate")
+
+    def _first_bytes(self, info: ZipInfo, count: int) -> bytes:
         self._unpacked += min(count, info.file_size)
         if self._unpacked > MOST_UNPACKED_BYTES:
             raise self._refused(f"has more than {MOST_UNPACKED_BYTES >> 20} MiB to read")

@@ -3,9 +3,8 @@
 import re
 from collections.abc import Iterator, Sequence
 
-from quorate.checker.files import printable
 from quorate.families.windows.config import HERE, DependencyError, nearest, parse_dependency
-from quorate.text import without_credentials
+from quorate.text import printable, without_credentials
 
 _WORD = re.compile(r"(?:and|or)(?![^\W_])", re.IGNORECASE)
 _BETWEEN = re.compile(r"[\s\[\]\"'`]*")

@@ -4,8 +4,9 @@ import enum
 import pathlib
 import re
 
-from quorate.checker.family import head_of
 from quorate.errors import InputError
+from quorate.files.folder import peek
+from quorate.files.source import LOOKED_AT
 
 
 class Format(enum.Enum):
@@ -16,8 +17,6 @@ class Format(enum.Enum):
     CSV = "CSV"
     CLIXML = "the output of Export-Clixml"
     TEXT = "text"
-    PACEMAKER = "Pacemaker's cib.xml"
-    COROSYNC = "corosync.conf"
     VALIDATION_REPORT = "a validation report"
     CLUSTER_LOG = "a cluster log"
     EVENT_LOG = "an event log"
@@ -44,9 +43,6 @@ CLUSTER_WORDS = (
 
 REPLICA_QUERY = r"(?is)\A(?=.*?\breplica_server_name\b).*?\bfailover_mode"
 
-LOOKED_AT = 256 * 1024
-"""The number of characters at the beginning of a file that decide its format."""
-
 # The patterns are compiled when they are needed, because the suffix .toml usually decides.
 _COMMENTS = r"\A(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*"
 _LISTING = r"(?m)^[ \t]*(?:[A-Za-z]\w*[ \t]+:(?:[ \t\r]|$)|-{2,}[- \t\r]*$)"
@@ -59,7 +55,6 @@ _BY_MAGIC = (
 )
 _MARKUP = r"(?i)\A\s*<(?:[?!]|html\b|cib\b|\w[^<>]*+>\s*<|\w[^<>]*/>)|\A[^<]*multipart/related"
 _OF_MARKUP = (
-    (r"<cib\b", Format.PACEMAKER),
     (r"(?i)Validation\s+Report|<Report\b[^<]*<(?:Channel|Title)\b", Format.VALIDATION_REPORT),
     (r"<Objects>\s*<Object\b", Format.CONVERTED_XML),
     (r"<Event xmlns=", Format.EVENT_LOG),
@@ -68,7 +63,6 @@ _OF_MARKUP = (
 )
 _BY_CONTENT = (
     (r'\A\s*(?:\{\s*(?:["}]|\Z)|\[[\s\[]*(?:\{\s*["}]|\]|\Z))', Format.JSON),
-    (rf"{_COMMENTS}(?:totem|quorum|nodelist|logging)\s*\{{", Format.COROSYNC),
     (
         r"(?m)^[ \t]*(?:nodes[ \t]*=[ \t]*\[|\[\[?[ \t]*(?:quorum|nodes)[ \t]*\]\]?[ \t\r]*$)",
         Format.NATIVE,
@@ -135,7 +129,7 @@ def format_of(name: str, text: str) -> Format:
 
 def is_zip_file(path: pathlib.Path) -> bool:
     """Whether a file is a ZIP archive. The suffix tells it from an Office document."""
-    return path.suffix.lower() == ".zip" and head_of(path).startswith(b"PK")
+    return path.suffix.lower() == ".zip" and peek(path).head.startswith("PK")
 
 
 def _first(patterns: tuple[tuple[str, Format], ...], text: str) -> Format | None:
@@ -146,12 +140,6 @@ def _first(patterns: tuple[tuple[str, Format], ...], text: str) -> Format | None
 
 def not_read(file_format: Format, source: str) -> InputError:
     """The error for a file in a format that is not read."""
-    if file_format in {Format.PACEMAKER, Format.COROSYNC}:
-        return InputError(
-            f"{file_format.value} must be in a separate file; save it, and pass that file to "
-            "quorate check",
-            source,
-        )
     other = {
         Format.SCRIPT: "pass a PowerShell script that calls New-Cluster, or ",
         Format.ARCHIVE: "unpack it and pass the folder, or ",

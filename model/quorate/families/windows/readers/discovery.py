@@ -5,29 +5,21 @@ other files are only counted.
 """
 
 import enum
+import os
 import re
 import tomllib
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import assert_never
 
+from quorate.checker.candidates import is_document
 from quorate.checker.family import ConfigFile
-from quorate.checker.files import (
-    MOST_BYTES,
-    MOST_EXPORTED_BYTES,
-    beginning,
-    exported_text,
-    first_bytes,
-    refuse_long,
-    shown,
-)
 from quorate.checker.settings_files import is_settings_file
 from quorate.errors import InputError
 from quorate.families.windows.readers.archive import read_archive
 from quorate.families.windows.readers.detect import (
     CLUSTER_WORDS,
     EXPORT_FORMATS,
-    LOOKED_AT,
     Format,
     format_of,
     is_zip_file,
@@ -37,6 +29,8 @@ from quorate.families.windows.readers.exports.reading import are_a_cluster, kind
 from quorate.families.windows.readers.folder import EXPORT_SUFFIXES
 from quorate.families.windows.readers.scripts.reading import is_build_script
 from quorate.families.windows.readers.sql_server.files import group_files
+from quorate.files.folder import current_folder, peek
+from quorate.files.source import EXPORT, shown
 
 _NODES = re.compile(r"^\s*(nodes\s*=|\[\[\s*nodes\s*\]\]|\[quorum\]|quorum\.mode)", re.MULTILINE)
 _SUFFIXES = frozenset({".toml", ".conf", ".md", "", *EXPORT_SUFFIXES})
@@ -66,8 +60,10 @@ def configs_in(folder: Path, paths: Sequence[Path]) -> Iterator[ConfigFile]:
                 pass
             case _:
                 assert_never(sign)
-    others = [path for path in paths if _is_zipped_export(path) or _builds(path)]
     exports = [path for path in clusters if path.suffix.lower() != ".toml"]
+    # Beside an export, a text with commands is more likely to be somebody's notes.
+    scripts = [path for path in paths if path.suffix.lower() == ".ps1" or not (exports or parts)]
+    others = [p for p in paths if _is_zipped_export(p) or (p in scripts and _builds(p))]
     if (has_parts and len(exports) == 1) or (not exports and are_a_cluster(parts)):
         clusters = [folder, *(path for path in clusters if path not in exports)]
     found = [*others, *clusters]
@@ -85,12 +81,9 @@ def described_together(paths: Sequence[Path]) -> Iterator[Sequence[Path]]:
 
 
 def _builds(path: Path) -> bool:
-    if path.suffix.lower() != ".ps1" or not path.is_file():
-        return False
-    try:
-        return is_build_script(shown(path), beginning(first_bytes(path, MOST_BYTES), MOST_BYTES))
-    except InputError:
+    if path.suffix.lower() == ".ps1" and path.is_file() and not os.access(path, os.R_OK):
         return True
+    return not is_document(path) and is_build_script(shown(path), peek(path).skimmed)
 
 
 def _is_zipped_export(path: Path) -> bool:
@@ -109,18 +102,13 @@ def _sign(path: Path) -> tuple[_Sign, frozenset[Kind]]:
     is_readme = path.name.upper().startswith("README")
     if suffix not in _SUFFIXES or is_readme or is_settings_file(path) or path.is_fifo():
         return _Sign.NOTHING, nothing
-    has_words = False
+    file = peek(path)
+    file_format = format_of(path.name, file.head)
+    has_words = bool(re.search(CLUSTER_WORDS, file.head))
+    if suffix != ".toml" and file_format not in EXPORT_FORMATS:
+        return _Sign.NOTHING, nothing
     try:
-        text = beginning(first_bytes(path, LOOKED_AT), LOOKED_AT)
-        file_format, has_words = format_of(path.name, text), bool(re.search(CLUSTER_WORDS, text))
-        if file_format in {Format.PACEMAKER, Format.COROSYNC}:
-            return _Sign.CLUSTER, nothing
-        if suffix != ".toml" and file_format not in EXPORT_FORMATS:
-            return _Sign.NOTHING, nothing
-        # read_bytes would record the file as a part of whichever cluster is being read.
-        content = first_bytes(path, MOST_EXPORTED_BYTES + 1)
-        refuse_long(content, MOST_EXPORTED_BYTES, shown(path))
-        text = exported_text(content, shown(path))
+        text = current_folder().file(path).text(EXPORT)
     except InputError:
         # Its reader will say why it cannot be read.
         return (_Sign.CLUSTER if suffix == ".toml" or has_words else _Sign.NOTHING), nothing

@@ -31,8 +31,9 @@ from quorate.families.windows.config.recovery_sites import (
 )
 from quorate.families.windows.readers.checked import Table
 from quorate.families.windows.readers.hosted_witness import runs_its_witness, runs_with_cluster
-from quorate.families.windows.readers.remarks import Remark, first_few, gathered, with_and
+from quorate.families.windows.readers.remarks import Remark, first_few, gathered
 from quorate.families.windows.versions import WITNESS_ALWAYS
+from quorate.text import enumerated
 
 S2D_DISK_WITNESS = Remark(
     NoteKind.WARNING,
@@ -366,7 +367,7 @@ def _defaults(cluster: Cluster) -> str:
     ]
     if cluster.is_in_one_site:
         asked.pop()
-    return with_and([words for words, fault in asked if _can_happen(fault, cluster)])
+    return enumerated([words for words, fault in asked if _can_happen(fault, cluster)])
 
 
 def _can_happen(fault: Fault, cluster: Cluster) -> bool:

@@ -2,31 +2,23 @@
 
 import os
 import re
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field
-from functools import partial
 from itertools import islice
 from pathlib import Path, PurePath
 
-from quorate.checker.files import (
-    MOST_EXPORTED_BYTES,
-    beginning,
-    exported_text,
-    first_bytes,
-    refuse_long,
-    shown,
-)
 from quorate.checker.notes import Note
 from quorate.errors import InputError
 from quorate.families.kit.unread_text import is_own_text
 from quorate.families.windows.readers.detect import (
     CLUSTER_WORDS,
     EXPORT_FORMATS,
-    LOOKED_AT,
     Format,
     format_of,
 )
 from quorate.families.windows.readers.remarks import encoding_notes, few_of, quoted
+from quorate.files.folder import peek
+from quorate.files.source import EXPORT, LOOKED_AT, SourceFile, shown
 
 MOST_FILES = 10_000
 """A collector may write a file for each resource."""
@@ -42,14 +34,6 @@ _LOOKED_BELOW = 100
 _OF_CAPTURES = {"getcluster.xml", "getclusternode.xml"}
 _NEEDED_IN_CAPTURES = re.compile(r"(?i)Get(?:Cluster|VirtualDisk|StorageTier|StoragePool)")
 """Get-SddcDiagnosticInfo also collects logs and listings that can be far over the size limit."""
-
-
-@dataclass(frozen=True)
-class File:
-    """A file on disk or in an archive."""
-
-    path: Path
-    first_bytes: Callable[[int], bytes]
 
 
 @dataclass(frozen=True)
@@ -123,44 +107,40 @@ def refuse_many_files(count: int, source: str) -> None:
         )
 
 
-def _entry(path: Path) -> File | Skipped:
+def _entry(path: Path) -> SourceFile | Skipped:
     if os.path.isdir(path):
         below = (Path(place, name) for place, _, names in os.walk(path) for name in sorted(names))
-        return skipped_folder(path, map(_on_disk, filter(os.path.isfile, below)))
+        return skipped_folder(path, map(peek, filter(os.path.isfile, below)))
     if not os.path.isfile(path):
         return Skipped(shown(path), "not a regular file", path.suffix.lower() in EXPORT_SUFFIXES)
-    return _on_disk(path)
+    return peek(path)
 
 
-def _on_disk(path: Path) -> File:
-    return File(path, partial(first_bytes, path))
-
-
-def export_in(entries: Sequence[File | Skipped]) -> ExportFolder:
+def export_in(entries: Sequence[SourceFile | Skipped]) -> ExportFolder:
     """Read those entries of a folder or an archive that are part of an export."""
-    folder, rest = ExportFolder(), MOST_EXPORTED_BYTES
-    is_capture = {e.path.name.lower() for e in entries if isinstance(e, File)} >= _OF_CAPTURES
+    folder, rest = ExportFolder(), EXPORT.size
+    is_capture = {e.path.name.lower() for e in entries if isinstance(e, SourceFile)} >= _OF_CAPTURES
     for entry in entries:
         if isinstance(entry, Skipped):
             folder.skipped.append(entry)
         elif skipped := _skipped(entry, is_in_capture=is_capture):
             folder.skipped.append(skipped)
         else:
-            content, name = entry.first_bytes(rest + 1), shown(entry.path)
-            refuse_long(content, rest, name)
-            rest -= len(content)
+            if (rest := rest - entry.size) < 0:
+                reason = f"this export is longer than {EXPORT.size >> 20} MiB; {EXPORT.remedy}"
+                raise InputError(reason, entry.source)
             folder.paths.append(entry.path)
-            folder.files.append((name, exported_text(content, name)))
-            folder.notes += encoding_notes(content, name)
+            folder.files.append((entry.source, entry.text(EXPORT)))
+            folder.notes += encoding_notes(entry)
     return folder
 
 
-def _skipped(file: File, *, is_in_capture: bool) -> Skipped | None:
+def _skipped(file: SourceFile, *, is_in_capture: bool) -> Skipped | None:
     """Why a file is skipped, or None if it is read."""
-    path, source, head = file.path, shown(file.path), file.first_bytes(LOOKED_AT)
-    text = beginning(head, LOOKED_AT)
+    path, source, text = file.path, file.source, file.head
     file_format = format_of(source, text)
     if not text.strip():
+        file.text(EXPORT)  # The head of an unreadable file is empty too.
         return Skipped(source, "empty", may_have_settings=False)
     if is_own_text(path, text) and path.suffix.lower() == ".ps1":
         return Skipped(source, "the export script", may_have_settings=False)
@@ -178,7 +158,7 @@ def _skipped(file: File, *, is_in_capture: bool) -> Skipped | None:
     if is_backup(path):
         has_output = re.search(CLUSTER_WORDS, text) is not None
         return Skipped(source, "a hidden file, a backup or a README", has_output)
-    is_large = is_in_capture and len(head) == LOOKED_AT and not _NEEDED_IN_CAPTURES.match(path.name)
+    is_large = is_in_capture and file.size >= LOOKED_AT and not _NEEDED_IN_CAPTURES.match(path.name)
     is_bulk = is_large and (path.suffix.lower() == ".log" or not re.search(CLUSTER_WORDS, text))
     return Skipped(source, "a large diagnostic file", may_have_settings=True) if is_bulk else None
 
@@ -188,14 +168,11 @@ def is_backup(path: Path) -> bool:
     return _BACKUP.search(path.name) is not None
 
 
-def skipped_folder(path: Path, files: Iterable[File]) -> Skipped:
+def skipped_folder(path: Path, files: Iterable[SourceFile]) -> Skipped:
     """Describe a subfolder, which may have settings if its first files look like cmdlet output."""
-    try:
-        has_export = any(
-            re.search(CLUSTER_WORDS, beginning(file.first_bytes(LOOKED_AT), LOOKED_AT))
-            for file in islice(files, _LOOKED_BELOW)
-            if file.path.suffix.lower() in EXPORT_SUFFIXES
-        )
-    except InputError:
-        has_export = True
+    has_export = any(
+        re.search(CLUSTER_WORDS, file.head) or (file.size and not file.head)
+        for file in islice(files, _LOOKED_BELOW)
+        if file.path.suffix.lower() in EXPORT_SUFFIXES
+    )
     return Skipped(shown(path), "a folder", has_export)

@@ -4,9 +4,11 @@ import enum
 from dataclasses import dataclass
 
 from quorate.errors import QuorateError
-from quorate.families.kit.origin import KeyPath as KeyPath  # noqa: PLC0414
-from quorate.families.kit.origin import shortened as shortened  # noqa: PLC0414
-from quorate.families.kit.origin import written as written  # noqa: PLC0414
+from quorate.families.kit.origin import (
+    KeyPath as KeyPath,  # noqa: PLC0414
+    shortened as shortened,  # noqa: PLC0414
+    written as written,  # noqa: PLC0414
+)
 from quorate.families.windows.config import Attribute, Element, Item, PathPart
 
 

@@ -15,13 +15,14 @@ from quorate.families.windows.config import (
 )
 from quorate.families.windows.readers.checked import Table
 from quorate.families.windows.readers.key import KeyPath, RefusedKeyError, Touches
-from quorate.families.windows.readers.remarks import first_few, with_and
+from quorate.families.windows.readers.remarks import first_few
 from quorate.families.windows.readers.resource_types import (
     AVAILABILITY_GROUP,
     declared_type,
     is_generic_with_sql_name,
 )
 from quorate.families.windows.readers.unmodelled import Unmodelled
+from quorate.text import enumerated
 
 _KEY = "lease_timeout"
 _BESIDE = "what the lease of an availability group does to other resources"
@@ -111,8 +112,8 @@ def lease_notes(cluster: Cluster, values: Table, origin: Origin) -> Iterator[Not
             if set(keys) <= set(missing):
                 where[-len(keys) :] = ["[heartbeats]"]
             text = (
-                f"the default is assumed for {with_and([*map(property_name, missing)])}; if the "
-                f"cluster differs, set {with_and(where)}"
+                f"the default is assumed for {enumerated([*map(property_name, missing)])}; if the "
+                f"cluster differs, set {enumerated(where)}"
             )
             by_text.setdefault((NoteKind.ASSUMED, text), {})[group.name] = index
     for (kind, text), groups in by_text.items():

@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from copy import deepcopy
 from dataclasses import replace
 
-from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
 from quorate.families.kit.cluster import RATES
@@ -110,9 +109,9 @@ from quorate.families.windows.readers.virtual_disks import (
 )
 from quorate.families.windows.readers.wait_keys import read_objectives, read_timers
 from quorate.families.windows.stored import upgraded
+from quorate.files.folder import read_text
+from quorate.files.source import shown
 from quorate.text import MASK, masked_label
-
-_BYTE_ORDER_MARK = "\ufeff"
 
 
 def read_native(path: pathlib.Path) -> Imported:
@@ -124,9 +123,7 @@ def parse_native(text: str, source: str) -> Imported:
     """The cluster in a text. Raises only `InputError`, with everything that one reading found.
     Errors and notes use `source` as the path; without its suffix it is the default name of the
     cluster."""
-    text, document, mistakes = corrected_toml(
-        text.removeprefix(_BYTE_ORDER_MARK), source, KEY_NAMES
-    )
+    text, document, mistakes = corrected_toml(text, source, KEY_NAMES)
     if not mistakes:
         return _native(document, Origin(source, text))
     try:

@@ -3,10 +3,11 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from quorate.checker.files import is_windows_1252
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
 from quorate.families.windows.config import Attribute, Element, Item
+from quorate.files.decoding import WINDOWS_1252
+from quorate.files.source import SourceFile
 
 _NAMED = 4
 
@@ -62,19 +63,13 @@ def groups_of(elements: Iterable[Element]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(item.name for item in items if item.of is Attribute.GROUPS))
 
 
-def encoding_notes(content: bytes, source: str) -> Iterator[Note]:
+def encoding_notes(file: SourceFile) -> Iterator[Note]:
     """A note if the code page of a file was guessed."""
-    if is_windows_1252(content):
+    if file.encoding == WINDOWS_1252:
         yield Note(
             NoteKind.ASSUMED,
-            Place(source),
-            f"{quoted(source)} is not UTF-8 and is read as Windows-1252; if names look wrong, save "
-            "it as UTF-8",
+            Place(file.source),
+            f"{quoted(file.source)} is not UTF-8 and is read as Windows-1252; if names look wrong, "
+            "save it as UTF-8",
             id="encoding",
         )
-
-
-def with_and(words: Sequence[str]) -> str:
-    """All words, as in `a, b and c`."""
-    *others, last = words
-    return f"{', '.join(others)} and {last}" if others else last

@@ -10,7 +10,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from quorate.checker.files import read_text, shown
 from quorate.errors import InputError, Place
 from quorate.families.kit.names import rejected
 from quorate.families.kit.origin import Origin
@@ -19,6 +18,8 @@ from quorate.families.windows.readers.checked import Table, unknown_key, wrong_s
 from quorate.families.windows.readers.key import Key, KeyPath, RefusedKeyError, Shape
 from quorate.families.windows.readers.keys import KEY_NAMES, keys_in
 from quorate.families.windows.readers.spellings import normalise
+from quorate.files.folder import read_text
+from quorate.files.source import shown
 
 
 @dataclass(frozen=True)
@@ -99,7 +100,7 @@ NO_SUPPLEMENT = Supplement({}, Origin(""))
 
 def read_supplement(path: pathlib.Path) -> Supplement:
     """Read a settings file (--with). Raises `InputError` if the file is not valid TOML."""
-    source, text = shown(path), read_text(path).removeprefix("\ufeff")
+    source, text = shown(path), read_text(path)
     document = parse_toml(text, source, KEY_NAMES)
     return Supplement(document, normalise(document, Origin(source, text)))
 

@@ -8,8 +8,8 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from quorate.checker.files import printable
 from quorate.families.windows.readers.key import KeyPath
+from quorate.text import printable
 
 type Comments = Mapping[KeyPath, Sequence[str]]
 """Lines, without the `#`, that follow the header of the table at this path. Those for the whole

@@ -11,25 +11,19 @@ from itertools import islice
 from pathlib import Path
 
 from quorate.checker.claim_files import claim_files_in
-from quorate.checker.files import (
-    MOST_EXPORTED_BYTES,
-    beginning,
-    first_bytes,
-    is_standard_input,
-    shown,
-)
 from quorate.errors import InputError
 from quorate.families.deployment.recognition import all_below
 from quorate.families.deployment.relevance import family_mentioned
 from quorate.families.windows.readers.detect import (
     CLUSTER_WORDS,
     EXPORT_FORMATS,
-    LOOKED_AT,
     Format,
     format_of,
 )
 from quorate.families.windows.readers.exports.reading import kinds_in
 from quorate.families.windows.readers.folder import EXPORT_SUFFIXES, MOST_FILES
+from quorate.files.folder import peek
+from quorate.files.source import LOOKED_AT, MOST_EXPORTED_BYTES, shown
 
 _WINDOWS_FORMATS = frozenset(
     {Format.CLIXML, Format.CONVERTED_XML, Format.VALIDATION_REPORT, Format.CLUSTER_LOG}
@@ -61,15 +55,7 @@ def other_file(path: Path, text: str) -> InputError | None:
     source = shown(path)
     if _shows_windows(source, text):
         return None
-    if (is_standard_input(path) or not os.path.isfile(path)) and re.search(_LINUX, text):
-        return InputError(
-            "this looks like output from a Linux cluster, which cannot be read from a pipe; save "
-            "it to a file, and pass that file",
-            source,
-        )
     file_format = format_of(source, text)
-    if file_format in {Format.PACEMAKER, Format.COROSYNC}:
-        return None
     if not text.strip():
         what = "this file is empty, so quorate does not recognise it"
     elif file_format is Format.ARCHIVE:
@@ -94,11 +80,11 @@ def other_folder(folder: Path) -> InputError | None:
         if len(entries) > MOST_FILES or sum(p.stat().st_size for p in read) > MOST_EXPORTED_BYTES:
             return None
         for path in filter(os.path.isfile, islice(paths, _LOOKED_AT_IN_A_FOLDER)):
-            if _shows_windows(shown(path), beginning(first_bytes(path, LOOKED_AT), LOOKED_AT)):
+            if _shows_windows(shown(path), peek(path).head):
                 return None
         visible = islice(all_below(folder), _LOOKED_AT_IN_A_FOLDER)
         family = family_mentioned(filter(os.path.isfile, visible))
-    except InputError, OSError:
+    except OSError:
         return None
     if family:
         return InputError(

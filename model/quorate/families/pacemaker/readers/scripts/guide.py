@@ -29,8 +29,8 @@ _EDITS = re.compile(r"(?i)(?<!you )\b(?:edit|change|modify|add|set|adjust|remove
 
 def commands_in(text: str, source: str, build: Build) -> Iterator[Command]:
     """Yield the commands of a script, or of all shell blocks if the text is a guide."""
-    rows = [*with_languages(re.split(r"\r\n|\r|\n", text))]
-    if not source.lower().endswith(".md") or all(language is None for language, _ in rows):
+    rows = with_languages(re.split(r"\r\n?|\n", text)) if source.lower().endswith(".md") else []
+    if all(language is None for language, _ in rows):
         yield from Shell(text, Place(source)).commands()
         return
     build.guide = Place(source)

@@ -85,7 +85,7 @@ class Shell:
 
     def load(self, text: str, place: Place) -> None:
         """Continue with another text, such as the next code block of a guide."""
-        lines = re.split(r"\r\n|\r|\n", text.removeprefix("\ufeff").replace("\xa0", " "))
+        lines = re.split(r"\r\n|\r|\n", text)
         self.source, self.lines = place.source, deque(enumerate(lines, place.line or 1))
         # A # is root's prompt only in a text that has no cluster command without a prompt.
         self.is_session = not text.startswith("#!") and not any(map(_SCRIPT_LINE.match, lines))

@@ -12,9 +12,10 @@ from quorate.families.windows.readers.exports.records import Record
 from quorate.families.windows.readers.exports.vendor import Export
 from quorate.families.windows.readers.exports.version import Since
 from quorate.families.windows.readers.key import Touches
-from quorate.families.windows.readers.remarks import first_few, with_and
+from quorate.families.windows.readers.remarks import first_few
 from quorate.families.windows.readers.supplement import Supplement
 from quorate.families.windows.readers.unmodelled import NO_DEPENDENCIES
+from quorate.text import enumerated
 
 _OF_GROUPS = {
     "AutoFailbackType": "never to fail back",
@@ -219,8 +220,8 @@ def _note_missing(
         draft.note(
             NoteKind.DEFAULTED,
             first.place(),
-            f"these {what} are assumed {with_and([assumed[name] for name in names])}, because "
-            f"their {with_and(names)} {'is' if len(names) == 1 else 'are'} not in the export: "
+            f"these {what} are assumed {enumerated([assumed[name] for name in names])}, because "
+            f"their {enumerated(names)} {'is' if len(names) == 1 else 'are'} not in the export: "
             f"{first_few(subjects)}",
             id="default-properties",
         )

@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 from quorate.errors import InputError
 from quorate.families.windows.readers.exports.kinds import Kind
-from quorate.families.windows.readers.remarks import with_and
+from quorate.text import enumerated
 
 REQUIRED = {Kind.NODE: "the nodes", Kind.QUORUM: "the quorum mode"}
 """The listings without which nothing can be checked, and what each provides."""
@@ -16,12 +16,13 @@ def incomplete_export(present: Collection[Kind], source: str) -> InputError:
     """The error for an export that has only these listings, and lacks a required one."""
     missing = [kind for kind in REQUIRED if kind not in present]
     reason = (
-        f"this export lacks {with_and([REQUIRED[kind] for kind in missing])}; run the script that "
+        f"this export lacks {enumerated([REQUIRED[kind] for kind in missing])}; "
+        "run the script that "
         "quorate export-script prints, or add the output of "
-        f"{with_and([kind.value for kind in missing])}"
+        f"{enumerated([kind.value for kind in missing])}"
     )
     if Kind.QUORUM in missing:
         reason += " (a settings file, passed with --with, can also give the mode in [quorum])"
     if optional := [kind.value for kind in _FOR_ROLES if kind not in present]:
-        reason += f"; to check the roles fully, also add {with_and(optional)}"
+        reason += f"; to check the roles fully, also add {enumerated(optional)}"
     return InputError(reason, source)

@@ -16,7 +16,6 @@ from quorate.families.windows.readers.common_checks import with_common_checks
 from quorate.families.windows.readers.detect import (
     CLUSTER_WORDS,
     EXPORT_FORMATS,
-    LOOKED_AT,
     REPLICA_QUERY,
     Format,
     format_of,
@@ -74,6 +73,7 @@ from quorate.families.windows.readers.sql_server.script import (
 )
 from quorate.families.windows.readers.supplement import NO_SUPPLEMENT, Supplement
 from quorate.families.windows.terms import OF_CLUSTER_SERVICE, OF_SQL_SERVER, TERMS
+from quorate.files.source import LOOKED_AT
 
 MOST_IN_A_LINE = 100_000
 """Characters in a line of text. Out-File -Width 4096 is wide enough for every listing."""

@@ -110,7 +110,7 @@ def _unquoted(lines: Sequence[str]) -> Iterator[str]:
     the prompt for the rest of that command."""
     rest_prompt = None
     for original in lines:
-        line = original.replace("&gt;", ">").lstrip("\ufeff")
+        line = original.replace("&gt;", ">")
         if rest_prompt is not None and line.startswith(rest_prompt):
             yield line[len(rest_prompt) - 2 :]
             continue

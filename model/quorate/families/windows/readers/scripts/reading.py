@@ -8,15 +8,7 @@ from dataclasses import replace
 from itertools import islice
 from pathlib import Path
 
-from quorate.checker.files import (
-    MOST_BYTES,
-    beginning,
-    exported_text,
-    first_bytes,
-    record_read,
-    refuse_long,
-    shown,
-)
+from quorate.checker.candidates import is_document
 from quorate.checker.notes import Note, NoteKind, unread_note
 from quorate.errors import InputError, Place
 from quorate.families.kit.unread_text import lines_in
@@ -56,9 +48,12 @@ from quorate.families.windows.readers.sql_server.roles import add_roles, lists_r
 from quorate.families.windows.readers.supplement import NO_SUPPLEMENT, Supplement
 from quorate.families.windows.readers.unmodelled import Unmodelled
 from quorate.families.windows.terms import OF_SQL_SERVER
+from quorate.files.folder import peek, take
+from quorate.files.source import MOST_BYTES, Limit, SourceFile, shown
 
 _NEW_CLUSTER = re.compile(r"(?im)^[^#\n]*?(?<![\w-])New-Cluster\s")
 _SUFFIXES = {".ps1", ".txt", ".log", ".md", ""}
+_LIMIT = Limit(MOST_BYTES, "keep only the commands that build the cluster, or check an export")
 _KEEPS_WITNESS = re.compile(r"(?i)NodeWeight|\w+-Cluster(Node|FaultDomain)")
 """Any other unread command that affects votes may also change the witness."""
 _DEFAULTS_OF_NEW_CLUSTERS = {
@@ -92,15 +87,15 @@ def read_scripts(
     scripts = (path for path in paths if path.suffix.lower() == ".ps1" and os.path.isfile(path))
     found = sorted(islice(scripts, MOST_FILES + 1))
     builds = [path for path in found if _NEW_CLUSTER.search(_text(path))]
+    texts = (path for path in sorted(folder.glob("[!.]*")) if not is_document(path))
+    builds = builds or [path for path in texts if is_build_script(path.name, _text(path))]
     if not builds or any(map(is_exported, folder.iterdir())):
         return None
     if len(builds) > 1 or len(found) > MOST_FILES:
         reason = f"this folder has several build scripts; pass one, such as {shown(builds[0])}"
         raise InputError(reason, shown(folder))
     others = [path for path in found if path not in builds]
-    record_read(builds[0])
-    content, of_groups = first_bytes(builds[0], MOST_BYTES + 1), [*group_files(paths), *named]
-    return read_script(content, shown(builds[0]), supplement, others, of_groups)
+    return read_script(take(builds[0]), supplement, others, [*group_files(paths), *named])
 
 
 def is_exported(path: Path) -> bool:
@@ -110,12 +105,11 @@ def is_exported(path: Path) -> bool:
 
 
 def _text(path: Path) -> str:
-    return beginning(first_bytes(path, MOST_BYTES), MOST_BYTES)
+    return peek(path).skimmed[:MOST_BYTES]
 
 
 def read_script(
-    content: bytes,
-    source: str,
+    file: SourceFile,
     supplement: Supplement | None,
     others: Sequence[Path] = (),
     of_groups: Sequence[Path] = (),
@@ -124,8 +118,8 @@ def read_script(
 
     `of_groups` are SQL Server's scripts and query results.
     """
-    refuse_long(content, MOST_BYTES, source)
-    code = code_in(exported_text(content, source), is_markdown=source.lower().endswith(".md"))
+    source = file.source
+    code = code_in(file.text(_LIMIT), is_markdown=file.path.suffix.lower() == ".md")
     design = Design(source, (supplement or NO_SUPPLEMENT).names("nodes"))
     Walk(design).run(tokens_in(code, source))
     if not design.all(Kind.CLUSTER):

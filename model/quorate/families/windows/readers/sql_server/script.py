@@ -40,6 +40,7 @@ from quorate.families.windows.readers.sql_server.tokens import (
     UnclearError,
     refused,
 )
+from quorate.files.source import MOST_BYTES, Limit
 
 MOST_STATEMENTS = 2000
 
@@ -58,6 +59,7 @@ _STATEMENT = r"(?:create|alter|drop)\s++availability\s++group\b"
 _OF_SERVER = re.compile(
     r"(?i)\b(?:(?:create|alter|drop)\s++endpoint|set\s++hadr|restore\s++(?:database|log))\b"
 )
+SQL_LIMIT = Limit(MOST_BYTES, "keep only the statements or rows about availability groups")
 _POWERSHELL = rf"{CLUSTER_WORDS}|\w-Cluster"
 
 
@@ -65,9 +67,10 @@ def is_group_script(source: str, text: str) -> bool:
     """Whether a text is T-SQL about availability groups. Plain text has to create one."""
     suffix = PurePath(source).suffix.lower()
     if suffix == ".sql":
-        return bool(re.search(_STATEMENT, text, re.IGNORECASE)) and any(
-            not statement.is_about_server for statement in statements_in(text)
-        )
+        if not re.search(_STATEMENT, text, re.IGNORECASE):
+            return False
+        is_long = len(text) > SQL_LIMIT.size  # Such a script is refused without being parsed.
+        return is_long or not all(statement.is_about_server for statement in statements_in(text))
     is_plain = suffix in {"", ".txt"} and not re.search(_POWERSHELL, text)
     return is_plain and bool(re.search(r"(?im)^[ \t]*+create\s++availability\s++group\b", text))
 

@@ -1,0 +1,48 @@
+"""Gives each argument one spelling, and finds the quorate.toml that governs it."""
+
+import os
+from os import PathLike
+from pathlib import Path
+
+from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.settings_files import is_cluster_file
+
+type AnyPath = str | PathLike[str]
+
+PROJECT_FILE = "quorate.toml"
+
+
+def optional_path(path: AnyPath | None) -> Path | None:
+    return None if path is None else Path(path)
+
+
+def normalised(argument: AnyPath) -> Path:
+    """Return a path without detours. A link stays, unless it would hide a quorate.toml."""
+    path = Path(argument)
+    if not os.path.exists(path):
+        return path
+    short, real = Path(os.path.normpath(path)), path.resolve()
+    if not (os.path.exists(short) and os.path.samefile(short, path)):
+        return real  # After a link, .. leads to the parent of its target.
+    is_link = real != Path(os.path.abspath(short))
+    return real if is_link and project_file_for(real) and not project_file_for(short) else short
+
+
+def project_file_for(path: Path) -> Path | None:
+    """Return the nearest quorate.toml in or above a path, within the same Git repository."""
+    if not os.path.exists(path) or CLAIM_FILES.recognises(path, b""):
+        return None
+    start = path if path.is_dir() else path.parent
+    absolute = Path(os.path.abspath(start))
+    for level, folder in enumerate((absolute, *absolute.parents)):
+        file = Path(os.path.normpath(Path(start, *[".."] * level, PROJECT_FILE)))
+        # Earlier releases let a cluster file have this name.
+        if os.path.lexists(file) and not is_cluster_file(file):
+            return file
+        if os.path.exists(folder / ".git"):
+            break
+    return None
+
+
+def is_in(path: Path, folder: Path) -> bool:
+    return Path(os.path.abspath(path)).is_relative_to(os.path.abspath(folder))

@@ -1,0 +1,102 @@
+"""Accounts for what no reader has taken: clusters that a search skips, and settings files."""
+
+import os
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
+from pathlib import Path
+
+from quorate.checker.candidates import has_cluster_word, is_pipeline, is_unrelated_name
+from quorate.checker.notes import Note, NoteKind
+from quorate.checker.settings_files import has_requirements, has_settings, is_settings_file
+from quorate.errors import Place
+from quorate.inputs.found import Found, is_host
+from quorate.inputs.paths import PROJECT_FILE, is_in
+from quorate.report.coverage import Gap
+from quorate.text import written
+lazy from quorate.families.deployment.recognition import all_below
+lazy from quorate.families.kit.health.recognition import is_backup
+lazy from quorate.inputs.influence import home_of, is_own
+lazy from quorate.inputs.project import Project
+lazy from quorate.inputs.search import Scan, found_among
+
+_MOST_FILES = 5000
+"""A hidden or ignored folder is not searched if it has more files, apart from source code."""
+_UNUSED = (
+    "its sites and requirements are not read; name it after its cluster, as in NAME.with.toml, or "
+    "pass it with --with"
+)
+
+
+def skipped_clusters(
+    scan: Scan, checked: Sequence[Found], project: Project | None
+) -> Iterator[Gap]:
+    """Yield a gap for each cluster that is hidden or that Git ignores, unless it is checked."""
+    taken = {path for one in checked for path in one.files_read}
+    is_strict = bool(project and not project.allows_unlisted)
+    for path in sorted(set(scan.tree.skipped) - taken):
+        why = "it is hidden" if path.name.startswith(".") else "Git ignores it"
+        reason = f"this is a cluster, but {why}; name it, or list it in {PROJECT_FILE}"
+        files = [*islice(filter(_may_have_cluster, _files_at(path)), _MOST_FILES + 1)]
+        if files[_MOST_FILES:]:
+            yield Gap(path, f"{why}, and it has too many files for a search")
+            continue
+        inner = Scan(path, scan.output, scan.is_excluded) if path.is_dir() else None
+        if any(has_cluster_word(file) or file.suffix == ".zip" for file in files):
+            found = inner.clusters if inner else found_among(path.parent, [path])
+            for one in filter(_is_cluster, (one.innermost for one in found)):
+                if is_in(one.path, path) and taken.isdisjoint(one.files_read):
+                    yield Gap(one.path, reason, is_unlisted=bool(project), stops_check=is_strict)
+        yield from skipped_clusters(inner, checked, project) if inner else ()
+
+
+def _files_at(path: Path) -> Iterable[Path]:
+    return all_below(path) if path.is_dir() else [path]
+
+
+def _may_have_cluster(path: Path) -> bool:
+    is_other = is_unrelated_name(path.name) or is_backup(path) or is_pipeline(path)
+    return not (is_other or path.name.startswith(".env"))
+
+
+def _is_cluster(found: Found) -> bool:
+    """A cluster counts even if it is damaged, but the files of a single host do not."""
+    return found.stands_alone if found.loaded else bool(found.family) and not is_host(found)
+
+
+def unused_settings(
+    scan: Scan, clusters: Sequence[Found], project: Project | None
+) -> Iterator[Gap]:
+    """Yield a gap for each settings file whose name keeps it from being read.
+
+    Far from any cluster, only a file with requirements counts, because other programs have sites.
+    """
+    taken = {path for one in clusters for path in one.files_read}
+    # With --with, or its key in quorate.toml, the user has chosen among the files.
+    chosen = {home_of(one) for one in clusters if one.files.supplement}
+    for path in sorted(
+        path for path in scan.files_around(clusters) - taken if path.parent not in chosen
+    ):
+        if has_settings(path) and not is_settings_file(path):
+            near = [one.loaded for one in clusters if is_own(path, one, clusters)]
+            if sources := [loaded.source for loaded in near if loaded]:
+                yield Gap(path, _UNUSED, stops_check=True, acts_on=(*sources,))
+            elif has_requirements(path) and not near:
+                yield Gap(path, _UNUSED, stops_check=not (project and project.allows_unlisted))
+
+
+def settings_beside(named: Found) -> Iterator[Gap]:
+    """Yield a gap for each unread settings file beside a file, unless another cluster is there."""
+    if named.files.supplement or named.path.suffix == ".toml" or not os.path.isfile(named.path):
+        return
+    folder = named.path.parent
+    files = [path for path in sorted(folder.glob("[!.]*")) if path not in named.files_read]
+    unused = [path for path in files if ".toml" in path.name.lower() and has_settings(path)]
+    others = (one for one in found_among(folder, files) if one.stands_alone) if unused else ()
+    if unused and named.loaded and not any(one.nodes != named.nodes for one in others):
+        for path in unused:
+            yield Gap(path, _UNUSED, stops_check=True, acts_on=(named.loaded.source,))
+
+
+def settings_note(path: Path) -> Note:
+    text = f"{written(path.name)} is a settings file, but {_UNUSED}"
+    return Note(NoteKind.WARNING, Place.of(path), text, id="unused-supplement")
