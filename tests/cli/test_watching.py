@@ -131,3 +131,9 @@ def test_changes_come_first_and_an_interrupt_ends_with_the_last_code(tmp_path):
 def test_watch_with_json_is_refused(tmp_path):
     run = quorate("check", tmp_path / "c.toml", "--watch", "--json")
     assert run.returncode == 2
+
+
+def test_a_cluster_in_the_folder_for_the_outputs_is_still_watched(tmp_path, monkeypatch):
+    path = add("corosync-three-nodes.conf", tmp_path / "corosync.conf")
+    events = [lambda: path.write_text("#")]
+    assert pauses_until_change(monkeypatch, path, *events, outputs=[tmp_path]) == 2

@@ -766,7 +766,7 @@ WINDOWS = {
 }
 
 COMMON = {
-    (CONDITION, CRASH): {"unused-supplement": TRIO.add("corosync-three-nodes.with.toml", "")},
+    (NO_PROOF, "survives-isolation(1)"): {"unused-supplement": TRIO.add("a.toml", "sites = []")},
     (CONDITION, SITE): {"no-site": STRETCHED.sub('"HV4", site = "West"', '"HV4"')},
     (NO_PROOF, SITE): {
         "empty-site": example("etcd-three-zones").add("given.with.toml", 'sites = ["Office"]'),

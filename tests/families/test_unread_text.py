@@ -20,7 +20,7 @@ from quorate.inputs.loading import read_inputs
 from quorate.inputs.search import Scan
 from tests.cli.running import quorate
 
-PROJECT = '[[clusters]]\nname = "lab"\nfiles = ["lab"]\n'
+PROJECT = 'allow_unlisted = true\n[[clusters]]\nname = "lab"\nfiles = ["lab"]\n'
 SUBNET = "(Get-Cluster).SameSubnetThreshold"
 PATCH = "- uri:\n    url: http://db1:8008/config\n    method: {}\n"
 

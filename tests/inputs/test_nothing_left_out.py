@@ -88,6 +88,34 @@ def test_a_settings_file_under_another_name_prevents_a_pass(tmp_path, example, n
     assert not doubts(cluster, settings)
 
 
+@pytest.mark.parametrize("name", ["etcd/.quorate.toml", "etcd/a.with.yaml", "etcd.toml"])
+def test_requirements_in_an_unusual_place_prevent_a_pass(tmp_path, name):
+    cluster = add("etcd-three-zones", tmp_path / "etcd")
+    (tmp_path / name).write_text(TWO_CRASHES)
+    assert doubts(cluster) or coverage_exit_code(read_inputs([cluster]).gaps)
+
+
+def test_the_settings_of_a_folder_prevent_a_pass_of_one_of_its_files(root):
+    (root / "prod" / "haproxy.cfg").write_text("backend a\n")
+    (root / "prod.with.toml").write_text(TWO_CRASHES)
+    assert coverage_exit_code(read_inputs([root / "prod" / "corosync.conf"]).gaps) == 3
+
+
+def test_a_status_beside_a_windows_build_script_prevents_a_pass(tmp_path):
+    (tmp_path / "build.ps1").write_text("New-Cluster -Name sql -Node a, b, c -NoStorage\n")
+    status = tmp_path / "transcript.txt"
+    status.write_text("PS C:> Get-Service ClusSvc\n\nStopped  ClusSvc  Cluster Service\n")
+    assert doubts(tmp_path) == {"not-read"}
+    status.write_text("PS C:> Get-ClusterNode\n\nName State\n---- -----\na    Down\n")
+    assert read_inputs([tmp_path]).unreadable
+
+
+def test_a_transcript_counts_whatever_its_name(tmp_path):
+    cluster = add("etcd-three-zones", tmp_path / "etcd")
+    (cluster / "cp1.example.com").write_text("$ systemctl is-active etcd\nfailed\n")
+    assert doubts(cluster)
+
+
 def test_a_second_settings_file_is_not_dropped(tmp_path):
     cluster = add("etcd-three-zones", tmp_path / "etcd")
     (cluster / "etcd.with.toml").write_text("survives.crash = 1\n")
@@ -125,6 +153,8 @@ def test_the_settings_of_a_neighbour_do_not_count_against_a_named_file(tmp_path)
         ("root@a:~# systemctl is-active {}\nactive\nroot@a:~# ", True),
         ("[me@a ~]$ sudo systemctl is-active {}\ninactive\n", False),
         ("$ date\nMon May 4\n$ systemctl is-active {}\nactive\n$ exit\n", True),
+        ("\x1b[?2004h\x1b]0;a\x07me@a:~$ systemctl is-active {}\r\n\x1b[?2004l\rfailed\r\n", False),
+        ("\x1b[?2004h\x1b]0;a\x07me@a:~$ systemctl is-active {}\r\n\x1b[?2004l\ractive\r\n", True),
         ("$ systemctl is-failed {}\nfailed\n", False),
         ("$ systemctl --failed\n  {}.service loaded failed failed A store\n", False),
         ("$ systemctl start {0}\nJob for {0}.service failed because of an error.\n", False),

@@ -98,6 +98,17 @@ def test_the_command_and_python_apply_the_settings_file_alike(tmp_path, example)
     assert meaning(api.load(path)) == meaning(report.clusters[0].loaded)
 
 
+@pytest.mark.parametrize("example", ONE_OF_EACH_FAMILY)
+def test_the_settings_of_a_folder_apply_if_its_files_are_named(tmp_path, example):
+    folder = tmp_path / "prod"
+    add(example, folder if EXAMPLES[example].is_dir() else folder / example)
+    for own in folder.glob("*.with.toml"):
+        own.unlink()
+    (tmp_path / "prod.with.toml").write_text(TWO_CRASHES)
+    assert "survives-crash(2)" in answer(folder)[2]
+    assert answer(*files_in(folder)) == answer(*sorted(folder.glob("[!.]*"))) == answer(folder)
+
+
 @posix_only
 @pytest.mark.parametrize("example", ["corosync-three-nodes.conf", "etcd-three-zones"])
 def test_a_link_leads_to_the_requirements_of_its_target(tmp_path, example):
@@ -158,7 +169,7 @@ def test_a_check_opens_each_file_once(tmp_path, opens, example):
             "about availability groups",
         ),
         ("build.ps1", "New-Cluster a -Node b, c\n", 4, "build the cluster"),
-        ("cib.xml", "<cib>\n", 16, "cibadmin"),
+        ("cib.xml", "<cib>\n", 16, "export it again"),
         ("patroni.yml", "restapi:\n", 1, "only the configuration"),
     ],
 )

@@ -53,6 +53,8 @@ def has_settings(path: Path) -> bool:
     """Whether a file has sites or requirements, whatever its name."""
     if path.name.lower().endswith((".toml", ".toml.txt")):
         return bool(_SETTINGS.search(peek(path).head)) and not is_cluster_file(path)
+    if path.name.lower().endswith((".with.yaml", ".with.yml", ".with.json")):
+        return True
     return path.suffix.lower() in _OTHER_SUFFIXES and has_requirements(path)
 
 

@@ -28,7 +28,9 @@ def watch(
     codes = list[int]()
     try:
         while True:
-            folder = SourceFolder(stamps={path: stamp_of(path) for path in paths})
+            # A settings file may appear beside a folder.
+            watched = (*paths, *(Path(os.path.abspath(path)).parent for path in paths))
+            folder = SourceFolder(stamps={path: stamp_of(path) for path in watched})
             try:
                 with folder.in_use():
                     codes.append(check(codes.append))
@@ -56,7 +58,13 @@ def temporary_hints() -> Iterator[Path | None]:
 
 def wait_for_change(folder: SourceFolder, named: Sequence[Path], outputs: Sequence[Path]) -> None:
     """Wait until a file differs from what was read, and is no longer being written."""
-    files = [path for path in folder.stamps if not any(is_in(path, own) for own in outputs)]
+
+    def is_output(path: Path) -> bool:
+        """The folder for the outputs may have the cluster's files too."""
+        holders = [own for own in outputs if is_in(path, own)]
+        return any(os.path.isfile(own) or path not in folder.taken for own in holders)
+
+    files = [path for path in folder.stamps if not is_output(path)]
     before = now = [folder.stamps[path] for path in files]
     while True:
         time.sleep(EVERY)

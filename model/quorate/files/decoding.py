@@ -9,7 +9,8 @@ WINDOWS_1252 = "cp1252"
 _ENCODINGS = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", "cp1252")
 """PowerShell and Notepad write these. With more code pages, chardet misreads Western names."""
 _FENCED = r"(\s*+)```\w*+([^`]*+)(?:```\s*)?"
-_COLOUR = re.compile(r"\x1b\[[0-9;]*m")
+_TERMINAL_CODE = re.compile(r"\x1b\[[\d;?]*+[mhlK]|\x1b\]0;[^\x07\x1b]*+\x07")
+"""Colours, modes and the window's title."""
 
 
 def encoding_of(content: bytes) -> str:
@@ -35,4 +36,4 @@ def plain(text: str) -> str:
         text = text.replace("\r", "\n")
     if "```" in text[:100] and (fenced := re.fullmatch(_FENCED, text)):
         text = fenced[1] + fenced[2]
-    return _COLOUR.sub("", text)
+    return _TERMINAL_CODE.sub("", text)

@@ -25,6 +25,7 @@ class SourceFolder:
 
     files: dict[Path, SourceFile] = field(default_factory=dict)
     stamps: dict[Path, Stamp] = field(default_factory=dict)
+    taken: set[Path] = field(default_factory=set)
     readers: list[set[Path]] = field(default_factory=list)
     """What each of the readers that are now at work has taken."""
 
@@ -77,7 +78,7 @@ def peek(path: Path) -> SourceFile:
 def take(path: Path) -> SourceFile:
     """Return a file for a reader, which thereby accounts for it. Raises `InputError`."""
     folder = current_folder()
-    for taken in folder.readers:
+    for taken in (folder.taken, *folder.readers):
         taken.add(Path(os.path.normpath(path)))
     return folder.file(path)
 

@@ -132,4 +132,6 @@ def contents(file: Path, nodes: Collection[str] = ()) -> object:
     lines = (line.rstrip() for line in (part or text).split("\n"))
     # In a saved terminal, a command can follow a #.
     is_pasted = file.suffix in PASTED
-    return "\n".join(line for line in lines if line and (is_pasted or line.lstrip()[0] != "#"))
+    return "\n".join(
+        line for line in lines if line and (is_pasted or not re.match(r"\s*#(?!!)", line))
+    )

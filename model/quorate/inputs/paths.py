@@ -1,6 +1,7 @@
 """Gives each argument one spelling, and finds the quorate.toml that governs it."""
 
 import os
+from collections.abc import Sequence
 from os import PathLike
 from pathlib import Path
 
@@ -42,6 +43,13 @@ def project_file_for(path: Path) -> Path | None:
         if os.path.exists(folder / ".git"):
             break
     return None
+
+
+def common_folder(paths: Sequence[Path]) -> Path:
+    """Return the innermost folder that has all paths, or the only path if that is a folder."""
+    common = Path(os.path.commonpath([*map(os.path.abspath, paths)]))
+    common = common if common.is_dir() else common.parent
+    return common if paths[0].is_absolute() else Path(os.path.relpath(common))
 
 
 def is_in(path: Path, folder: Path) -> bool:

@@ -12,13 +12,20 @@ from pathlib import Path
 from quorate.checker.candidates import is_inert
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.notes import UnreadLine, unread_note
-from quorate.checker.settings_files import has_settings, is_settings_file
+from quorate.checker.settings_files import has_settings, is_settings_file, named_after
 from quorate.checker.specs.files import Settings
 from quorate.errors import InputError, Place
 from quorate.files.folder import sharing_files
 from quorate.inputs.arguments import clusters_named
 from quorate.inputs.found import Found, database_of
-from quorate.inputs.paths import PROJECT_FILE, AnyPath, is_in, normalised, project_file_for
+from quorate.inputs.paths import (
+    PROJECT_FILE,
+    AnyPath,
+    common_folder,
+    is_in,
+    normalised,
+    project_file_for,
+)
 from quorate.report.coverage import Gap
 lazy from quorate.families.deployment.recognition import all_below
 lazy from quorate.inputs.influence import affected_by, is_own, lines_for
@@ -28,8 +35,7 @@ lazy from quorate.inputs.search import Scan
 lazy from quorate.inputs.untaken import (
     settings_beside,
     settings_note,
-    skipped_clusters,
-    unused_settings,
+    untaken_in,
 )
 
 # With these aliases, the fields of a dataclass do not load the lazy imports.
@@ -98,14 +104,11 @@ class Survey:
     def _completed(self) -> Survey:
         """Add the lines of the gaps, and the clusters and settings files that nobody has taken."""
         located = {gap: self.with_lines(gap) for gap in self.gaps}
-        gaps = {gap.path: gap for gap in located.values() if gap}
-        if self.scan:
-            untaken = (*skipped_clusters(self.scan, self.clusters, self.project),)
-            untaken += (*unused_settings(self.scan, self.clusters, self.project),)
-            is_declared = self.project.accounts_for if self.project else lambda _: False
-            gaps |= {gap.path: gap for gap in untaken if not is_declared(gap.path)}
+        untaken = [*untaken_in(self.scan, self.clusters, self.project)] if self.scan else []
+        paths = {gap.path for gap in untaken}
+        gaps = [gap for gap in located.values() if gap and gap.path not in paths]
         accepted = [gap for gap in located if not located[gap]]
-        return replace(self, gaps=[*gaps.values()], accepted=accepted)
+        return replace(self, gaps=gaps + untaken, accepted=accepted)
 
     def with_doubts(self) -> Survey:
         """Turn the lines in each cluster's own folder into notes, which prevent its proofs."""
@@ -192,26 +195,32 @@ def find_clusters(
             return Survey(path, owners or [named])
         return _as_named(named)
 
-    if paths[1:] and not settings and (folder := _folder_of_all([*map(normalised, paths)])):
+    if not settings and (folder := _folder_of_all([*map(normalised, paths)], supplement)):
         paths = [folder]
     return [*map(survey, clusters_named(paths, supplement, settings))]
 
 
-def _folder_of_all(paths: Sequence[Path]) -> Path | None:
-    """Return the folder of one cluster, if the paths are its parts, as in `check cluster/*`."""
-    if any(CLAIM_FILES.recognises(path, b"") or not os.path.exists(path) for path in paths):
-        return None
-    common = Path(os.path.commonpath([*map(os.path.abspath, paths)]))
-    folder, named = common if paths[0].is_absolute() else Path(os.path.relpath(common)), {*paths}
-    files = (file for file in all_below(folder) if not is_inert(file))
-    if folder in named or any(named.isdisjoint((file, *file.parents)) for file in files):
-        return None
+def _folder_of_all(paths: Sequence[Path], supplement: AnyPath | None) -> Path | None:
+    """Return the folder of one cluster, if the paths are all its parts, as in `check cluster/*`.
+
+    That matters if the folder has a settings file, or if the parts do not stand alone.
+    """
     parts = [*filterfalse(is_settings_file, paths)]
-    apart = clusters_named(parts) if parts else []
-    if not apart[1:] or all(one.loaded and not database_of(one) for one in apart):
+    if not parts or any(CLAIM_FILES.recognises(p, b"") or not os.path.exists(p) for p in paths):
         return None
-    first, *others = Scan(folder).clusters or apart
-    return folder if first.loaded and first.path == folder and not others else None
+    folder = common_folder(paths)
+    known = {*paths, *(file for path in parts for file in named_after(path))}
+    has_settings_file = not (supplement or known.issuperset(named_after(folder)))
+    if folder in paths or not (has_settings_file or parts[1:]):
+        return None
+    files = (file for file in all_below(folder) if not is_inert(file))
+    if any(known.isdisjoint((file, *file.parents)) for file in files):
+        return None
+    apart = clusters_named(parts)
+    are_clusters = not apart[1:] or all(one.loaded and not database_of(one) for one in apart)
+    found = Scan(folder).clusters if has_settings_file or not are_clusters else []
+    is_one = len(found) == 1 and found[0].loaded and (found[0].whole or found[0]).path == folder
+    return folder if is_one else None
 
 
 def _as_listed(named: Found, file: Path, output: Path | None, *, run_specs: bool) -> Survey | None:

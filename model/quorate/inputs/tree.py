@@ -14,7 +14,7 @@ from quorate.files.folder import current_folder
 
 _OF_TOOLS = re.compile(
     r"\.(?:git|hg|svn|jj|venv|tox|nox|cache|idea|vscode|devcontainer|terraform|terragrunt-cache"
-    r"|vagrant|ansible|gradle|next|yarn|direnv|quorate.*)"
+    r"|vagrant|ansible|gradle|next|yarn|direnv|quorate(?:-.*)?)"
 )
 _LIST_IGNORED = "ls-files -z --others --ignored --directory --exclude-per-directory=.gitignore"
 

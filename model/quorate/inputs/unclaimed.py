@@ -157,7 +157,9 @@ def objection(path: Path, clusters: Sequence[Found], root: Path) -> str | None:
             not one.whole and one.path.is_file() and path in one.files_read for one in clusters
         )
         is_known = is_mounted or any(_accounts_for(cluster, path) for cluster in clusters)
-        if not is_known and any(_is_status_beside(cluster, path) for cluster in clusters):
+        # The reader of a Windows build script leaves out every status in its folder.
+        owners = (one for one in clusters if not is_known or _is_windows_script(one, path))
+        if any(_is_status_beside(cluster, path) for cluster in owners):
             return (
                 "this status is not part of any cluster that was checked; put it in a folder with "
                 "only its cluster's export or deployment, or remove it"
@@ -179,8 +181,13 @@ def _is_status_beside(cluster: Found, path: Path) -> bool:
         return False
     if recogniser := database_of(cluster):
         return is_status(recogniser, path)
-    text = text_of(path) if cluster.path.suffix == ".toml" else ""
+    has_no_state = cluster.path.suffix == ".toml" or _is_windows_script(cluster, path)
+    text = text_of(path) if has_no_state else ""
     return _shows_windows_status(text) or bool(_WINDOWS_STATES.search(text))
+
+
+def _is_windows_script(cluster: Found, unread: Path) -> bool:
+    return cluster.path.suffix.lower() == ".ps1" and unread not in cluster.files_read
 
 
 def may_be_saved_output(path: Path) -> bool:

@@ -1,5 +1,6 @@
 """Accounts for what no reader has taken: clusters that a search skips, and settings files."""
 
+import glob
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
@@ -7,10 +8,15 @@ from pathlib import Path
 
 from quorate.checker.candidates import has_cluster_word, is_pipeline, is_unrelated_name
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.settings_files import has_requirements, has_settings, is_settings_file
+from quorate.checker.settings_files import (
+    has_requirements,
+    has_settings,
+    is_settings_file,
+    named_after,
+)
 from quorate.errors import Place
 from quorate.inputs.found import Found, is_host
-from quorate.inputs.paths import PROJECT_FILE, is_in
+from quorate.inputs.paths import PROJECT_FILE, common_folder, is_in
 from quorate.report.coverage import Gap
 from quorate.text import written
 lazy from quorate.families.deployment.recognition import all_below
@@ -25,6 +31,11 @@ _UNUSED = (
     "its sites and requirements are not read; name it after its cluster, as in NAME.with.toml, or "
     "pass it with --with"
 )
+
+
+def untaken_in(scan: Scan, clusters: Sequence[Found], project: Project | None) -> Iterator[Gap]:
+    gaps = (*skipped_clusters(scan, clusters, project), *_unused_settings(scan, clusters, project))
+    return (gap for gap in gaps if not (project and project.accounts_for(gap.path)))
 
 
 def skipped_clusters(
@@ -63,7 +74,7 @@ def _is_cluster(found: Found) -> bool:
     return found.stands_alone if found.loaded else bool(found.family) and not is_host(found)
 
 
-def unused_settings(
+def _unused_settings(
     scan: Scan, clusters: Sequence[Found], project: Project | None
 ) -> Iterator[Gap]:
     """Yield a gap for each settings file whose name keeps it from being read.
@@ -73,9 +84,10 @@ def unused_settings(
     taken = {path for one in clusters for path in one.files_read}
     # With --with, or its key in quorate.toml, the user has chosen among the files.
     chosen = {home_of(one) for one in clusters if one.files.supplement}
-    for path in sorted(
-        path for path in scan.files_around(clusters) - taken if path.parent not in chosen
-    ):
+    root = scan.root if scan.root.name not in {"", ".."} else scan.root.resolve()
+    beside = root.parent.glob(f"{glob.escape(root.name)}.*")
+    paths = {*scan.files_around(clusters), *scan.tree.skipped, *beside} - taken
+    for path in sorted(path for path in paths if path.parent not in chosen):
         if has_settings(path) and not is_settings_file(path):
             near = [one.loaded for one in clusters if is_own(path, one, clusters)]
             if sources := [loaded.source for loaded in near if loaded]:
@@ -86,13 +98,18 @@ def unused_settings(
 
 def settings_beside(named: Found) -> Iterator[Gap]:
     """Yield a gap for each unread settings file beside a file, unless another cluster is there."""
-    if named.files.supplement or named.path.suffix == ".toml" or not os.path.isfile(named.path):
+    if named.files.supplement or not (named.loaded and os.path.isfile(named.path)):
         return
-    folder = named.path.parent
+    folder = common_folder(named.files.paths)
     files = [path for path in sorted(folder.glob("[!.]*")) if path not in named.files_read]
-    unused = [path for path in files if ".toml" in path.name.lower() and has_settings(path)]
+    unused = [path for path in named_after(folder) if path.parent != folder]
+    if named.path.suffix != ".toml":  # A cluster file has its own settings.
+        unused += (path for path in files if ".toml" in path.name.lower() and has_settings(path))
+    if unused := [path for path in unused if path not in named.files_read]:
+        owned = {own for path in files if path.is_file() for own in named_after(path)}
+        unused = [path for path in unused if path not in owned]
     others = (one for one in found_among(folder, files) if one.stands_alone) if unused else ()
-    if unused and named.loaded and not any(one.nodes != named.nodes for one in others):
+    if not any(one.nodes != named.nodes for one in others):
         for path in unused:
             yield Gap(path, _UNUSED, stops_check=True, acts_on=(named.loaded.source,))
 

@@ -245,6 +245,7 @@ PROXIED = {
     [
         (3, {"web/build.sh": SETUP + ADDRESS, "web/exports": "/srv <a|b>(rw)\n"}),
         (3, {"web/build.sh": SETUP + ADDRESS, "web/hooks/fence.py": "WAIT = <1|2>\n"}),
+        (3, {"web/build.sh": SETUP + ADDRESS, "web/.env": "FENCE=<yes|no>\n"}),
         (3, {"web.sh": SETUP + ADDRESS, "haproxy.cfg": "server <a|b>\n"}),
         (3, PROXIED | {"lb/a.conf": "server <a|b>;\n"}),
         (0, PROXIED | {"lb/b.conf": "server <a|b>;\n"}),
@@ -253,7 +254,7 @@ PROXIED = {
         (0, PROXIED | {"db/local.cfg": "<A|B>\n", ".gitignore": "local.cfg\n"}),
         (0, {"web.sh": SETUP + ADDRESS, "app/a.cfg": "<a|b>\n", "setup.py": "<a|b>\n"}),
     ],
-    ids=range(9),
+    ids=range(10),
 )
 def test_a_change_to_an_unread_file_of_a_cluster_needs_no_words_to_stop_the_gate(code, files):
     report, name = edited(files), [*files][-1]

@@ -42,7 +42,7 @@ def _unread(survey: Survey, loaded: Loaded[Any], *, is_top: bool) -> set[Path]:
     taken = {path for cluster in survey.clusters for path in cluster.files_read}
     # Changes to these two files have rules of their own.
     others = (p for p in files - taken if p.name != PROJECT_FILE and p.stem != "kustomization")
-    return {path for path in others if not is_document(path)}
+    return {path for path in others if not (is_document(path) or path.stem.lower() == "notes")}
 
 
 def _in_folder(survey: Survey, loaded: Loaded[Any], *, is_top: bool) -> Iterator[Path]:
@@ -52,7 +52,12 @@ def _in_folder(survey: Survey, loaded: Loaded[Any], *, is_top: bool) -> Iterator
     folder, tree = folder_of(loaded), survey.scan.tree
     homes = {folder_of(one.loaded) for one in survey.clusters if one.loaded}
     is_shared = is_top or any(folder in home.parents for home in homes)
-    for path in (*tree.candidates, *map(Path, tree.others)):
+    variables = (path for path in tree.skipped if path.match(".env*"))
+    for path in (*tree.candidates, *map(Path, tree.others), *variables):
         is_inside = path.parent == folder or (folder in path.parents and not is_shared)
-        if is_inside and not (is_top and (is_unrelated_name(path.name) or is_inert(path))):
+        if is_inside and not (is_top and _is_of_application(path)):
             yield path
+
+
+def _is_of_application(path: Path) -> bool:
+    return is_unrelated_name(path.name) or is_inert(path) or path.name == "package.json"

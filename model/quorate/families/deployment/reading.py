@@ -95,7 +95,7 @@ class Reading(Doubts):
         self._real = cache(_real)
         self.family, self.programs = family.product, family.programs
         self._configurations = family.configurations
-        self._is_status = family.is_status
+        self._kind_of, self._statuses = family.kind_of, {*family.statuses, "unit status"}
         self._folder = paths[0] if paths[0].is_dir() else None
         self._used: set[str] = set()
         """The names of the files that the deployment consists of."""
@@ -244,8 +244,10 @@ class Reading(Doubts):
             return may_be_status(text.command) and not self._lines_in(text)
         if text.text:
             return False
-        is_status = may_be_output(text.path) and self._is_status(text_of(text.path))
-        return is_status or self._is_part(text.path)
+        return self._is_status(text.path) or self._is_part(text.path)
+
+    def _is_status(self, path: Path) -> bool:
+        return may_be_output(path) and self._kind_of(text_of(path)) in self._statuses
 
     def _lines_in(self, text: Text) -> Sequence[UnreadLine]:
         terms = (*self._terms, terms_of_deployment(self._used))
@@ -366,7 +368,7 @@ class Reading(Doubts):
             is_output = text.path.suffix in PASTED - {""} and text.path.parent == self._folder
             # Files that lie deeper belong to an application or a role.
             is_output |= self._folder in text.path.parents[:2] and is_named_as_status(text.path)
-            is_output |= may_be_output(text.path) and self._is_status(text_of(text.path))
+            is_output |= self._is_status(text.path)
             is_other = not os.path.isfile(text.path) or lines_in_file(text.path, commands)
             return any((text.command, is_output, is_of_member, is_mounted, may_be_copied, is_other))
 

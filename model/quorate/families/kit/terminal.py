@@ -21,11 +21,7 @@ _REMOTE = re.compile(
     r"ssh (?:-[ilop] \S++ |-\w++ )*+(?:\S+@)?(?:(?P<host>[A-Za-z]\S*+)|\S++) "
     r"""["']?(?P<command>.+?)["']?"""
 )
-_DECORATION = re.compile(
-    r"\x1b\[[\d;?]*+[mhlK]|\x1b\]0;[^\x07\x1b]*+\x07"
-    r"|^\s*+\[sudo\] password for [\w.@-]++:\s*+$"
-)
-"""Colours, the window's title, and sudo's request for a password."""
+_ASKS_FOR_PASSWORD = re.compile(r"^\s*+\[sudo\] password for [\w.@-]++:\s*+$")
 _HEADING = re.compile(r"([=#-])\1++ ?\w[\w .,@:/()-]{0,80} ?\1{2,}|##++ \w[\w .-]{0,80}")
 _PREFIXES = re.compile(r"(?:(?:sudo(?: -[EHin]| -u root)*+|[A-Z_]++=\S*+) )*+(?:/(?:usr/)?s?bin/)?")
 
@@ -55,7 +51,7 @@ def outputs_in(text: str, known: re.Pattern[str]) -> Iterator[Output]:
     """
     command, host, first, lines = "", "", 1, list[str]()
     for number, printed in enumerate(re.split(r"\r\n|\r|\n", text), 1):
-        line = _DECORATION.sub("", printed)
+        line = _ASKS_FOR_PASSWORD.sub("", printed)
         typed = _typed_in(line[:_LONGEST_COMMAND], known)
         if typed is None:
             lines.append(line)

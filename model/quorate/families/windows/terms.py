@@ -39,5 +39,6 @@ TERMS = replace(
     OF_SQL_SERVER,
     product=f"{OF_CLUSTER_SERVICE.product}|{OF_SQL_SERVER.product}",
     settings={*SETTINGS, *OF_WAITS} - {"priority"},
+    statuses=rf"{OF_SQL_SERVER.statuses}|\bstopped ++clussvc\b",
     commands=(*OF_SQL_SERVER.commands, *OF_CLUSTER_SERVICE.commands),
 )

@@ -7,6 +7,7 @@ import pytest
 from quorate.errors import InputError
 from quorate.families.windows.readers import archive, folder, read_cluster
 from quorate.families.windows.readers.discovery import configs_in
+from quorate.files.source import Limit
 
 
 def clixml(*objects):
@@ -51,7 +52,7 @@ def test_an_archive_is_read_like_its_folder(zipped, tmp_path, prefix, separator)
 
 @pytest.mark.slow
 def test_only_the_needed_files_count_towards_the_size_limit(zipped, monkeypatch):
-    monkeypatch.setattr(folder, "MOST_EXPORTED_BYTES", 1 << 20)
+    monkeypatch.setattr(folder, "EXPORT", Limit(1 << 20, ""))
     listing = clixml(*[{"Path": "x" * 1000}] * 1000)
     bulk = {"N1_health.log": b"NodeWeight : 1\n" * 100_000, "GetSmbOpenFile.XML": listing}
     assert read_cluster(zipped(CAPTURE | bulk)).cluster.node_names == ("N1", "N2")

@@ -86,6 +86,6 @@ def test_csv_and_clixml_are_found_with_all_their_parts(tmp_path, files, expected
     assert [node.votes for node in read_cluster(actual.path).cluster.nodes] == [1, 0]
 
 
-def test_an_export_that_cannot_be_decoded_is_found(tmp_path):
+def test_an_export_in_another_code_page_is_found(tmp_path):
     (tmp_path / "c.txt").write_bytes(f"Узлы\n{LISTS}".encode("cp1251"))
     assert len(files_below(tmp_path)) == 1

@@ -93,7 +93,6 @@ NOT_TOML = [
     ("JSON", '{"nodes": []}', "bad.toml:1", "Invalid statement"),
     ("nothing", "", "bad.toml", "this file is empty; write at least a [quorum] table"),
     ("only a comment", "# later\n\n", "bad.toml", "this file is empty"),
-    ("only a byte order mark", "\ufeff", "bad.toml", "this file is empty"),
     ("deep arrays", "nodes = " + "[" * 50_000, "bad.toml", "nested too deeply"),
     ("deep tables", "nodes = " + "{a=" * 50_000, "bad.toml", "nested too deeply"),
     ("an endless dotted key", THREE + "a" + ".a" * 500_000 + "=1", "bad.toml:2", "dots are"),
@@ -127,6 +126,7 @@ NOT_A_FILE = [
     ("a program", b"\x7fELF\x02\x00\x00", "", "this is a binary file"),
     ("half a letter", 'name = "ö'.encode() + b"\xc3", ":1", "this text is damaged"),
     ("Japanese ANSI", '#\nname = "東京、"'.encode("cp932"), ":2", "save it again as UTF-8"),
+    ("only a byte order mark", b"\xef\xbb\xbf", "", "this file is empty"),
     ("an empty file", b"", "", "this file is empty"),
 ]
 

@@ -8,28 +8,6 @@ from quorate.families.windows.readers.native import parse_native
 from quorate.files.source import MOST_EXPORTED_BYTES
 from tests.families.windows.readers.bad_files import MODE, THREE
 
-COROSYNC = "# made by hand\n\ntotem {\n  version: 2\n}\n"
-
-FOREIGN = [
-    ("corosync.conf", COROSYNC, "corosync.conf"),
-    ("corosync.bak", COROSYNC, "corosync.conf"),
-    ("cib.xml", "<cib/>", "Pacemaker's cib.xml"),
-    ("cib.txt", '<?xml version="1.0"?>\n<cib/>', "Pacemaker's cib.xml"),
-]
-
-
-@pytest.mark.parametrize(("name", "text", "format_name"), FOREIGN)
-def test_the_windows_reader_names_a_linux_format(tmp_path, name, text, format_name):
-    path = tmp_path / name
-    path.write_text(text, encoding="utf-8")
-    with pytest.raises(InputError) as caught:
-        read_cluster(path)
-    assert caught.value.where == str(path)
-    assert caught.value.reason == (
-        f"{format_name} must be in a separate file; save it, and pass that file to quorate check"
-    )
-
-
 LOG = "00000a1c.00000b20::2024/03/01-10:00:00.123 INFO  [QUORUM] Node 1: NodeWeight is 1\n"
 MEMBERS = "member_name{0}member_type_desc{0}number_of_quorum_votes\nA{0}CLUSTER_NODE{0}1\n"
 REPORT = "<html><head><title>Failover Cluster Validation Report</title></head></html>"

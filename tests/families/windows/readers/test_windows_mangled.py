@@ -202,7 +202,7 @@ def test_the_size_limit_applies_to_all_files_of_a_folder_together(tmp_path):
         with (tmp_path / name).open("wb") as file:
             file.write(b"[]")
             file.write(b" " * (MOST_EXPORTED_BYTES // 2))
-    with pytest.raises(InputError, match="longer than 31 MiB"):
+    with pytest.raises(InputError, match="this export is longer than 64 MiB"):
         read_cluster(tmp_path)
 
 

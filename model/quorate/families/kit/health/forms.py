@@ -511,8 +511,8 @@ SERVICES_SIGN = (
 )
 UNIT_STATUS_SIGN = (
     r"Active: [a-z]++ \(|Unit \S++ could not be found|Job for \S++ failed"
-    r"|.{0,500}?  (?:Exited|Restarting) \([1-9]"
-    rf"|(?:\S )?\S+\.service ++loaded |\A(?:(?:{UNIT_STATES})\n*+)++\Z"
+    r"|\r?failed$|.{0,500}?  (?:Exited|Restarting) \([1-9]"
+    rf"|(?:\S )?\S+\.service ++loaded |\A\s*+(?:(?:{UNIT_STATES})\n*+)++\Z"
     r"|(?:[\w\[].{0,200}?[#$]|\$) (?:sudo |ssh \S++ )*+systemctl (?:is-active|is-failed|status) "
 )
 SERVICES: dict[str, Component] = {

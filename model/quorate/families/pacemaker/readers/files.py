@@ -82,7 +82,7 @@ _IN_REPORTS = (
     "etc/default/sbd",
     "sos_commands/corosync/corosync-quorumtool_-s",
 )
-_LIMIT = Limit(16 * 1024 * 1024, "save only this cluster's CIB, with cibadmin --query")
+_LIMIT = Limit(16 * 1024 * 1024, "keep only one cluster's configuration, or export it again")
 
 
 def read_files(paths: Sequence[Path], supplement: Path | None = None) -> tuple[Config, list[Note]]:

@@ -26,7 +26,7 @@ from quorate.files.folder import read_text
 from quorate.files.source import Limit, shown
 from quorate.text import abridged, enumerated
 
-_LIMIT = Limit(1024 * 1024, "/etc/pve has no such file, so copy it again")
+_LIMIT = Limit(1024 * 1024, "/etc/pve cannot hold so much, so copy the file again")
 """The cluster file system holds no longer file."""
 MOST_NOTES = 20
 """Of one kind, about one file or about the files of all guests."""

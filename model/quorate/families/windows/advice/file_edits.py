@@ -134,8 +134,9 @@ def edited_file(before: Imported, after: Imported) -> tuple[str, str, str]:
         edited = _edited(text, old, new, obsolete)
         if spelled_out(parse_native(edited, path)) != new:
             raise InputError("the edited file describes a different cluster")
-    line_end = "\r\n" if b"\r" in peek(Path(path)).content else "\n"
-    return path, text.replace("\n", line_end), edited.replace("\n", line_end)
+    if "\r" in text or b"\r" in peek(Path(path)).content:
+        text, edited = (re.sub(r"\r?\n", "\r\n", one) for one in (text, edited))
+    return path, text, edited
 
 
 def spelled_out(imported: Imported) -> dict[str, Any]:
