@@ -156,6 +156,23 @@ def test_a_check_opens_each_file_once(tmp_path, opens, example):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("ignored", ["", "priv/"])
+def test_the_keys_of_proxmox_are_never_opened(tmp_path, opens, ignored):
+    keys = []
+    for side in ("base", "head"):
+        private = add("proxmox-pair", tmp_path / side / "pve") / "priv"
+        private.mkdir()
+        (tmp_path / side / ".gitignore").write_text(ignored)
+        for name in ("authorized_keys", "token.cfg", ".key"):
+            keys.append(private / name)
+            keys[-1].write_text("secret")
+    opens.clear()
+    assert quorate("check", tmp_path / "head").returncode in {0, 1}
+    assert quorate("compare", tmp_path / "base", tmp_path / "head").returncode == 0
+    assert not [key for key in keys if opens[key] + opens[str(key)]]
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "start", "mebibytes", "remedy"),
     [

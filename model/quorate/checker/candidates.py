@@ -60,7 +60,7 @@ _PIPELINES = (
     *(".github/workflows/*", ".github/actions/*/*", ".github/scripts/*"),
     *(".gitlab-ci.yml", ".gitlab/*", ".gitlab/*/*"),
 )
-"""The only hidden files that are opened."""
+"""The only hidden files whose commands count."""
 TOOLS = re.compile(
     "prometheus|alertmanager|grafana|exporter|loki|promtail|telegraf|cadvisor|jaeger|zabbix|"
     "vmalert|vmagent|thanos|mimir|opentelemetry|netdata|"
@@ -85,6 +85,11 @@ def is_document(path: Path) -> bool:
 def is_inert(path: Path) -> bool:
     """Whether the file is a document, a key, data or a part of an application."""
     return is_document(path) or bool(_INERT.fullmatch(path.name.lower()))
+
+
+def is_private(path: Path) -> bool:
+    """Whether a path leads into the folder priv of Proxmox VE, whose keys are never opened."""
+    return "priv" in Path(os.path.realpath(path)).parts[-3:]
 
 
 def is_template(path: Path) -> bool:

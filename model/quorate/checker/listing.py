@@ -11,13 +11,15 @@ _DEPENDENCIES = {"node_modules", "site-packages", "__pycache__"}
 
 
 def own_names(folder: Path, *, is_top: bool) -> dict[str, os.DirEntry[str]]:
-    """List a folder without hidden files, dependencies and certificates. Raises `OSError`."""
+    """List a folder without hidden files, dependencies, keys and certificates. Raises `OSError`."""
     with os.scandir(folder) as listing:
         entries = {entry.name: entry for entry in listing if entry.name[0] != "."}
     if not is_top and ("pyvenv.cfg" in entries or _holds_certificates(folder)):
         return {}
     has_vendor = "go.mod" in entries or "composer.json" in entries
     ignored = _DEPENDENCIES | ({"vendor"} if has_vendor else set())
+    if "storage.cfg" in entries or "corosync.conf" in entries:
+        ignored |= {"priv"}  # Proxmox VE keeps its keys there.
     return {name: entries[name] for name in sorted(entries) if name not in ignored}
 
 

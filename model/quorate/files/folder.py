@@ -32,7 +32,7 @@ class SourceFolder:
     def file(self, path: Path) -> SourceFile:
         """Return the file at a path. Raises `InputError` if there is none."""
         if path not in self.files:
-            for watched in {path, path.parent} - self.stamps.keys():
+            for watched in (one for one in (path, path.parent) if one not in self.stamps):
                 self.stamps[watched] = stamp_of(watched)
             self.files[path] = SourceFile.at(path)
         return self.files[path]

@@ -12,7 +12,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.candidates import is_document
+from quorate.checker.candidates import is_document, is_private
 from quorate.checker.family import Loaded
 from quorate.checker.installed import families
 from quorate.checker.snapshot import Snapshot, combined
@@ -99,8 +99,7 @@ def files_in(path: Path) -> Iterator[Path]:
 
 def _may_be_status(path: Path) -> bool:
     has_name = may_be_output(path) or path.suffix == ".csv" or path.name in STATUS_PAGES
-    is_key = "priv" in Path(os.path.realpath(path)).parts[-3:]
-    return is_standard_input(path) or (has_name and os.path.isfile(path) and not is_key)
+    return is_standard_input(path) or (has_name and os.path.isfile(path) and not is_private(path))
 
 
 def _has_configuration(text: str) -> bool:

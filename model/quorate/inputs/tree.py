@@ -14,7 +14,7 @@ from quorate.files.folder import current_folder
 
 _OF_TOOLS = re.compile(
     r"\.(?:git|hg|svn|jj|venv|tox|nox|cache|idea|vscode|devcontainer|terraform|terragrunt-cache"
-    r"|vagrant|ansible|gradle|next|yarn|direnv|quorate(?:-.*)?)"
+    r"|vagrant|ansible|gradle|next|yarn|direnv|ssh|gnupg|aws|kube|quorate(?:-.*)?)"
 )
 _LIST_IGNORED = "ls-files -z --others --ignored --directory --exclude-per-directory=.gitignore"
 
@@ -44,11 +44,11 @@ class Tree:
         return path != self.root and (path in self._ignored or self.is_excluded(path))
 
     def _is_users(self, path: Path) -> bool:
+        if _OF_TOOLS.fullmatch(path.name) or self.is_excluded(path):
+            return False
         is_marked = any(os.path.exists(path / name) for name in ("pyvenv.cfg", "CACHEDIR.TAG"))
         is_loop = path.is_symlink() and path.parent.resolve().is_relative_to(path.resolve())
-        return not (
-            is_marked or is_loop or _OF_TOOLS.fullmatch(path.name) or self.is_excluded(path)
-        )
+        return not (is_marked or is_loop)
 
     def _walk(self, folder: Path, above: Sequence[Path]) -> int:
         """Collect the candidates below a folder, and return the number of its files."""
@@ -59,9 +59,7 @@ class Tree:
             self.sizes[folder] = 0
             return 0
         ignored = (folder / name for name in names if folder / name in self._ignored)
-        self.skipped += filter(
-            self._is_users, (*folder.glob(".*"), *ignored) if names or folder == self.root else ()
-        )
+        self.skipped += filter(self._is_users, (*folder.glob(".*"), *ignored))
         size, known = 0, len(self.candidates)
         # Proxmox VE keeps its keys in priv, and an sos report has thousands of unrelated files.
         takes_all = self.takes_every_file or "sos_commands" in names or "priv" in folder.parts

@@ -9,7 +9,7 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from quorate.checker.candidates import has_cluster_word, is_script, is_template
+from quorate.checker.candidates import has_cluster_word, is_private, is_script, is_template
 from quorate.checker.family import HEAD
 from quorate.checker.settings_files import is_settings_file
 from quorate.families import BUILT_IN, RECOGNISERS
@@ -66,8 +66,8 @@ _RENDER = "render it in the Makefile, and list the result in quorate.toml"
 
 def why_unchecked(path: Path, clusters: Sequence[Found]) -> str | None:
     """Return what a file is and how to have it checked, if it is left out but looks relevant."""
-    if "priv" in Path(os.path.realpath(path)).parts[-3:]:
-        return None  # Proxmox VE's keys are never opened.
+    if is_private(path):
+        return None
     text = re.sub(r"(?m)^[ \t]*+#.*", "", text_of(path))
     is_redis = _REDIS_CHART.search(text) and "sentinel" in text.lower()
     if _RELEASE.search(text) and (is_redis or _CLUSTER_CHART.search(text)):

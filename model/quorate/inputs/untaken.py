@@ -6,9 +6,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from pathlib import Path
 
-from quorate.checker.candidates import has_cluster_word, is_pipeline, is_unrelated_name
+from quorate.checker.candidates import has_cluster_word, is_pipeline, is_private, is_unrelated_name
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.settings_files import (
+    SUFFIXES,
     has_requirements,
     has_settings,
     is_settings_file,
@@ -25,7 +26,7 @@ lazy from quorate.inputs.influence import home_of, is_own
 lazy from quorate.inputs.project import Project
 lazy from quorate.inputs.search import Scan, found_among
 
-_MOST_FILES = 5000
+_MOST_FILES = 2000
 """A hidden or ignored folder is not searched if it has more files, apart from source code."""
 _UNUSED = (
     "its sites and requirements are not read; name it after its cluster, as in NAME.with.toml, or "
@@ -66,7 +67,7 @@ def _files_at(path: Path) -> Iterable[Path]:
 
 def _may_have_cluster(path: Path) -> bool:
     is_other = is_unrelated_name(path.name) or is_backup(path) or is_pipeline(path)
-    return not (is_other or path.name.startswith(".env"))
+    return not (is_other or is_private(path) or path.name.startswith(".env"))
 
 
 def _is_cluster(found: Found) -> bool:
@@ -88,7 +89,7 @@ def _unused_settings(
     beside = root.parent.glob(f"{glob.escape(root.name)}.*")
     paths = {*scan.files_around(clusters), *scan.tree.skipped, *beside} - taken
     for path in sorted(path for path in paths if path.parent not in chosen):
-        if has_settings(path) and not is_settings_file(path):
+        if not (is_private(path) or is_settings_file(path)) and has_settings(path):
             near = [one.loaded for one in clusters if is_own(path, one, clusters)]
             if sources := [loaded.source for loaded in near if loaded]:
                 yield Gap(path, _UNUSED, stops_check=True, acts_on=(*sources,))
@@ -105,9 +106,8 @@ def settings_beside(named: Found) -> Iterator[Gap]:
     unused = [path for path in named_after(folder) if path.parent != folder]
     if named.path.suffix != ".toml":  # A cluster file has its own settings.
         unused += (path for path in files if ".toml" in path.name.lower() and has_settings(path))
-    if unused := [path for path in unused if path not in named.files_read]:
-        owned = {own for path in files if path.is_file() for own in named_after(path)}
-        unused = [path for path in unused if path not in owned]
+    of_others = {f"{path.stem}{suffix}" for path in files for suffix in SUFFIXES}
+    unused = [path for path in unused if not (path in named.files_read or path.name in of_others)]
     others = (one for one in found_among(folder, files) if one.stands_alone) if unused else ()
     if not any(one.nodes != named.nodes for one in others):
         for path in unused:

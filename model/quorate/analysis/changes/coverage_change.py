@@ -52,15 +52,9 @@ class CoverageChange(RepositoryChange):
         gaps = (*self._new_gaps, *self._changed_code, *self._withdrawn)
         own = {gap.path: gap for gap in gaps if cluster.source in gap.acts_on}
         # One reason to stop at a file is enough.
-        known = {
-            *own,
-            *(Path(one.place.source) for one in change.regressions if one.mark is Mark.UNKNOWN),
-        }
-        own |= {
-            path: Gap(path, _NOT_READ, stops_check=True)
-            for path in self._unread(cluster)
-            if path not in known
-        }
+        unknown = (one for one in change.regressions if one.mark is Mark.UNKNOWN)
+        for path in sorted({*self._unread(cluster)} - {Path(one.place.source) for one in unknown}):
+            own.setdefault(path, Gap(path, _NOT_READ, stops_check=True))
         doubts = (
             Regression(
                 Mark.UNKNOWN, "", str(gap.place), gap.warning, gap.first_line, kind=str(gap.place)

@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.candidates import is_document, is_inert, is_unrelated_name
+from quorate.checker.candidates import is_document, is_inert, is_private, is_unrelated_name
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
 from quorate.families.deployment.footprint import mounts_of
+from quorate.families.deployment.recognition import all_below
 from quorate.inputs.footprint import contents, folder_of, named_by
 from quorate.inputs.paths import PROJECT_FILE
 from quorate.inputs.survey import Survey
@@ -42,21 +43,24 @@ def _unread(survey: Survey, loaded: Loaded[Any], *, is_top: bool) -> set[Path]:
     taken = {path for cluster in survey.clusters for path in cluster.files_read}
     # Changes to these two files have rules of their own.
     others = (p for p in files - taken if p.name != PROJECT_FILE and p.stem != "kustomization")
-    return {path for path in others if not (is_document(path) or path.stem.lower() == "notes")}
+    return {path for path in others if not (_is_prose(path) or is_private(path))}
 
 
-def _in_folder(survey: Survey, loaded: Loaded[Any], *, is_top: bool) -> Iterator[Path]:
+def _in_folder(survey: Survey, loaded: Loaded[Any], *, is_top: bool) -> list[Path]:
     """The top of a repository also has its makefile, its applications and all other folders."""
     if not survey.scan:
-        return
-    folder, tree = folder_of(loaded), survey.scan.tree
+        return []
+    folder = folder_of(loaded)
     homes = {folder_of(one.loaded) for one in survey.clusters if one.loaded}
-    is_shared = is_top or any(folder in home.parents for home in homes)
-    variables = (path for path in tree.skipped if path.match(".env*"))
-    for path in (*tree.candidates, *map(Path, tree.others), *variables):
-        is_inside = path.parent == folder or (folder in path.parents and not is_shared)
-        if is_inside and not (is_top and _is_of_application(path)):
-            yield path
+    if is_top or any(folder in home.parents for home in homes):
+        paths = [*folder.glob("[!.]*"), *folder.glob(".env*")]
+    else:
+        paths = [*all_below(folder), *folder.glob(".env*"), *folder.glob("*/.env*")]
+    return [path for path in paths if not (is_top and _is_of_application(path))]
+
+
+def _is_prose(path: Path) -> bool:
+    return is_document(path) or path.stem.lower() == "notes"
 
 
 def _is_of_application(path: Path) -> bool:

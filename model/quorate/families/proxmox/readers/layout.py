@@ -4,6 +4,7 @@ import os
 import re
 from pathlib import Path
 
+from quorate.checker.candidates import is_private
 from quorate.families.corosync.forms import telling_text, texts_in
 from quorate.families.kit.health.recognition import may_be_output, shows_health
 
@@ -46,8 +47,7 @@ def shows_state(path: Path) -> bool:
 
 
 def _may_be_text(path: Path) -> bool:
-    is_output = may_be_output(path) and path.name not in FILES
-    return is_output and "priv" not in Path(os.path.realpath(path)).parts[-3:]
+    return may_be_output(path) and path.name not in FILES and not is_private(path)
 
 
 def holds_pastes(path: Path) -> bool:
