@@ -73,20 +73,17 @@ def other_file(path: Path, text: str) -> InputError | None:
 def other_folder(folder: Path) -> InputError | None:
     """The error for a folder whose first files show no Windows cluster, like `other_file`. Returns
     None also if the folder exceeds a limit or cannot be opened, which its reader reports."""
-    paths = (Path(place, name) for place, _, names in os.walk(folder) for name in sorted(names))
     try:
         entries = [*islice(folder.iterdir(), MOST_FILES + 1)]
         read = (p for p in entries if p.suffix.lower() in EXPORT_SUFFIXES and p.is_file())
         if len(entries) > MOST_FILES or sum(p.stat().st_size for p in read) > MOST_EXPORTED_BYTES:
             return None
-        for path in filter(os.path.isfile, islice(paths, _LOOKED_AT_IN_A_FOLDER)):
-            if _shows_windows(shown(path), peek(path).head):
-                return None
-        visible = islice(all_below(folder), _LOOKED_AT_IN_A_FOLDER)
-        family = family_mentioned(filter(os.path.isfile, visible))
     except OSError:
         return None
-    if family:
+    files = [*filter(os.path.isfile, islice(all_below(folder), _LOOKED_AT_IN_A_FOLDER))]
+    if any(_shows_windows(shown(path), peek(path).head) for path in files):
+        return None
+    if family := family_mentioned(files):
         return InputError(
             f"these files mention {family}, but quorate found no configuration among them; run "
             f"quorate export-script {family} > export.sh, run that script on each deployed host, "
