@@ -12,7 +12,6 @@ import pytest
 
 from quorate.analysis import audit as auditing
 from quorate.analysis.audit import AuditStore
-from quorate.checker.family import ConfigFile
 from quorate.checker.parallel.run import run
 from quorate.errors import Ended
 from quorate.inputs.loading import load
@@ -160,7 +159,7 @@ def test_what_is_saved_while_it_is_decided_is_decided_again(tmp_path, monkeypatc
 
 def test_what_was_kept_and_is_damaged_is_decided_again(fleet, tmp_path):
     kept = AuditStore(tmp_path, 60.0)
-    key = kept.key(ConfigFile(fleet / "a.toml"), load(fleet / "a.toml"))
+    key = kept.key(load(fleet / "a.toml"))
     assert kept.of("a.toml", key) is None
     (tmp_path / "clusters").mkdir()
     (tmp_path / "clusters" / "a.toml.json").write_text('{"of": null, "cluster": [1]}')

@@ -139,11 +139,8 @@ def test_what_belongs_to_somebody_else_is_left_alone(
 
 
 def test_without_a_home_nothing_is_kept(monkeypatch: pytest.MonkeyPatch) -> None:
-    def homeless() -> Path:
-        raise RuntimeError("Could not determine home directory.")
-
     monkeypatch.setenv("XDG_CACHE_HOME", "relative/names/count/for/nothing")
-    monkeypatch.setattr(Path, "home", homeless)
+    monkeypatch.setattr(os.path, "expanduser", lambda path: path)
     keep("one", b"code")
     assert kept("one") is None
 

@@ -29,7 +29,7 @@ def kept(name: str) -> bytes | None:
     try:
         with _folder() as folder:
             return _whole(_read(folder, name))
-    except OSError:
+    except OSError, RuntimeError:  # The second means that the user has no home.
         return None
 
 
@@ -43,7 +43,7 @@ def keep(name: str, content: bytes) -> None:
             for other in os.listdir(folder):
                 if other != name:
                     os.unlink(other, dir_fd=folder)
-    except OSError:
+    except OSError, RuntimeError:
         return
 
 

@@ -17,9 +17,9 @@ EARLY_MOUNT = "drbd-clone:promote nfs:start", "drbd-clone nfs"
 def recovery(folder, old, new, settings="survives.crash = 1"):
     assert old in SOUND
     (folder / "nfs.crm").write_text(SOUND.replace(old, new), "utf-8")
-    (folder / "with.toml").write_text(settings, "utf-8")
+    (folder / "nfs.with.toml").write_text(settings, "utf-8")
     names = ["comes-back-after-crash of nfs"]
-    report = quorate.check(folder / "nfs.crm", supplement=folder / "with.toml", claims=names)
+    report = quorate.check(folder / "nfs.crm", supplement=folder / "nfs.with.toml", claims=names)
     return report.results[0]
 
 

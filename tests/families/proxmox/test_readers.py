@@ -393,7 +393,7 @@ def test_the_policy_and_the_status_of_the_manager_are_read(tmp_path):
     [
         ({"corosync.conf": None}, "", "copy these from /etc/pve: corosync.conf"),
         ({"nodes/yew/lxc/200.conf": ""}, "200.conf", "the same id"),
-        ({"storage.cfg": "#\n" * 600_000}, "storage.cfg:524289", "1 MiB"),
+        ({"storage.cfg": "#\n" * 600_000}, "storage.cfg", "1 MiB"),
         ({"ha/rules.cfg": on("aa", "200", "oak") * 1001}, "rules.cfg:4001", "1000 sections"),
         ({"ha/groups.cfg": b"\x7fELF\0\0\1"}, "groups.cfg", "binary"),
         ({"ha/manager_status": "{\n["}, "manager_status:2", "not the JSON"),
@@ -539,7 +539,7 @@ def test_an_audit_finds_one_cluster_and_notices_a_guest_that_moved(tmp_path):
     def key():
         [found] = Scan(tmp_path).clusters
         assert (found.family, found.path) == ("proxmox", folder)
-        return AuditStore(tmp_path / "audit", 1).key(found.files, found.loaded)
+        return AuditStore(tmp_path / "audit", 1).key(found.loaded)
 
     before = key()
     assert key() == before
