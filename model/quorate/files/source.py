@@ -9,7 +9,7 @@ from functools import cached_property, partial
 from pathlib import Path
 
 from quorate.errors import STANDARD_INPUT, InputError, Place
-from quorate.files.decoding import encoding_of, plain
+from quorate.files.decoding import WINDOWS_1252, encoding_of, plain
 
 LOOKED_AT = 256 * 1024
 """Recognisers see this many bytes. A longer file is opened again if its rest is needed."""
@@ -99,7 +99,9 @@ class SourceFile:
     @cached_property
     def _text(self) -> str:
         text = self.content.decode(self.encoding, "replace")
-        if _APPENDED.search(text):
+        # A name that is written in both encodings would be taken for two names.
+        has_utf8 = not self.content.decode("utf-8", "ignore").isascii()
+        if _APPENDED.search(text) or (has_utf8 and self.encoding == WINDOWS_1252):
             remedy = "write all of it with Out-File -Encoding utf8"
             raise InputError(f"parts of this file have different encodings; {remedy}", self.source)
         if "\0" in text:

@@ -119,10 +119,12 @@ def test_dots_are_only_counted_in_keys():
     assert imported.cluster.name == dots
 
 
+SITE = 'sites = ["München"]\n'
 NOT_A_FILE = [
     ("half of UTF-16", 'name = "x"'.encode("utf-16")[:-1], ":1", "this text is damaged"),
     ("UTF-16 appended", b"#" * 600 + "a = 1\r\n".encode("utf-16-le"), "", "different encodings"),
     ("ASCII appended", "#".encode("utf-16") + b"ab\r\n", "", "different encodings"),
+    ("ANSI appended", SITE.encode() + SITE.encode("cp1252"), "", "different encodings"),
     ("a program", b"\x7fELF\x02\x00\x00", "", "this is a binary file"),
     ("half a letter", 'name = "ö'.encode() + b"\xc3", ":1", "this text is damaged"),
     ("Japanese ANSI", '#\nname = "東京、"'.encode("cp932"), ":2", "save it again as UTF-8"),
