@@ -555,9 +555,7 @@ def is_repaired(
         return set(claim.assumptions or [claim.assuming]) - {""}
 
     before, after = comparison.before, comparison.after
-    assumed = {
-        text for old in before.values() if old.is_promised for text in assumptions(old.claim)
-    }
+    assumed = {*assumptions(old.claim) for old in before.values() if old.is_promised}
     undecided = {result.claim for result in results if result.outcome is Outcome.UNDECIDED}
     for title, old in before.items():
         is_made = title in after and is_same(old.claim, after[title].claim)

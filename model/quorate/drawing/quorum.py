@@ -173,9 +173,7 @@ class _Layout:
         pairs = dict.fromkeys(pair for panel in scene.panels for pair in self._linked(panel))
         self.lanes = [pair for pair in pairs if pair not in pairwise(scene.groups)]
         self.top = _LANE * len(self.lanes) + (_CROSS if self.lanes else 0)
-        self.copies = [
-            c for panel in scene.panels for cards in panel.copies.values() for c in cards
-        ]
+        self.copies = [*cards for panel in scene.panels for cards in panel.copies.values()]
         self._place_nodes()
         self.cylinders = {site.name: self._place_copies(site) for site in [*self.frames]}
         self.width = max(frame.right for frame in self.frames.values())

@@ -67,9 +67,7 @@ class _Inner(Interpreter):
                         )
             return tuple(values)
 
-        outcomes = (
-            after for action in self.instance.actions for after in self.tries(action, state)
-        )
+        outcomes = (*self.tries(action, state) for action in self.instance.actions)
         steps = {
             (_text(after), truths(Role.EACH_STEP, state, after))
             for after in outcomes

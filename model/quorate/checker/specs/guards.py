@@ -33,10 +33,9 @@ class _Mutants(Selection):
     def claims(self) -> Sequence[Claim]:
         scenarios = {claim.subject: claim.scenario for claim in super().claims()}
         return [
-            claim
+            *_of_mutants(scenario)
             for subject, scenario in scenarios.items()
             if subject.name in self.subjects and isinstance(scenario, SpecScenario)
-            for claim in _of_mutants(scenario)
         ]
 
 

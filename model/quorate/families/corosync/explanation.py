@@ -247,9 +247,7 @@ def split_brain_trigger(run: SpecRun) -> str:
     actions = {step.action for step in run.steps}
     if "set_expected" in actions:
         return "If an operator lowers expected votes during a network partition"
-    regrouped = [
-        n for step in run.steps if step.action == "form" for n in step.arguments["members"]
-    ]
+    regrouped = [*step.arguments["members"] for step in run.steps if step.action == "form"]
     if actions & {"crash", "start", "reset"} or len(regrouped) > len(set(regrouped)):
         return "After several membership changes"
     if "lose_device" in actions:

@@ -122,9 +122,7 @@ class Reading(Doubts):
         own = [p for p in files if family.reads(p) or not os.access(p, os.R_OK)]
         own = [path for path in own if not is_document(path) or path.name in STATUS_PAGES] or own
         self._refuse_many(own, MOST_FILES)
-        self._left = [
-            t for path, home in _homes(own, root).items() for t in _texts(family, path, home)
-        ]
+        self._left = [*_texts(family, path, home) for path, home in _homes(own, root).items()]
         every = all_below(paths[0]) if paths[0].is_dir() else paths
         others = (p for p in every if p not in own and (os.path.isdir(p) or not is_inert(p)))
         self._left += (Text("", "", path, TOP) for path in others)

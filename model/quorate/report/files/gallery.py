@@ -61,12 +61,7 @@ def best(refuted: Sequence[Result]) -> list[Result]:
 
 
 def _in_order(results: Sequence[Result]) -> list[Result]:
-    return [
-        result
-        for _, part in _parts(results)
-        for _, chapter in _by_chapter(part)
-        for result in chapter
-    ]
+    return [*chapter for _, part in _parts(results) for _, chapter in _by_chapter(part)]
 
 
 def _parts(drawn: Sequence[Result]) -> Iterator[tuple[Chapter, list[Result]]]:

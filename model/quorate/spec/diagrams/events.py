@@ -237,12 +237,11 @@ def _node_sorts(instance: SpecInstance) -> set[type]:
     """The node sorts: those that send or receive, and those that have state of their own."""
     types = [part for attribute in instance.attributes for part in parts(attribute.type)]
     ends = [
-        end
+        *parts(type_)
         for record in types
         if isinstance(record, RecordType)
         for name, type_ in record.fields
         if name in SENDERS + RECEIVERS
-        for end in parts(type_)
     ]
     keys = [a.type.key for a in instance.attributes if isinstance(a.type, DictType)]
     owners = {key.sort for key in keys if isinstance(key, SortType)}

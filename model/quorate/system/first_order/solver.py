@@ -124,9 +124,8 @@ class Model:
         """What z3 says of a symbol or a sum whose variables $0, $1, ... have the values `row`."""
         free = sorted(term.free, key=lambda variable: int(variable.data[1:]))
         arguments = [
-            part
+            *self._encoded(value, variable.domain)
             for variable, value in zip(free, row, strict=True)
-            for part in self._encoded(value, variable.domain)
         ]
         if term.op is Op.SUM:
             context = self._model.ctx

@@ -68,9 +68,7 @@ def programs_of(owner: Object) -> set[str]:
 def cluster_in(objects: Objects, reading: Reading, saved: str) -> list[Workload]:
     """Select one cluster's workloads. `saved` is the text of its other files and saved output."""
     workloads = [*workloads_of(objects)]
-    running = {
-        value for own in workloads if programs_of(own.owner) for value in own.labels.values()
-    }
+    running = {*own.labels.values() for own in workloads if programs_of(own.owner)}
     resources = (o for o in objects if o.group and profiles.programs_of(o))
     workloads += (Workload(o.name, o.namespace, o) for o in resources if o.name not in running)
     programs = {own: programs_of(own.owner) for own in workloads}
@@ -86,9 +84,7 @@ def cluster_in(objects: Objects, reading: Reading, saved: str) -> list[Workload]
         clusters = [
             [*dict.fromkeys(w for own in c for w in group_of.get(own, [own]))] for c in mentioned
         ]
-    _check_family(
-        {p for own in workloads if own.title == reading.selected for p in programs[own]}, reading
-    )
+    _check_family({*programs[own] for own in workloads if own.title == reading.selected}, reading)
     chosen = _chosen(clusters, reading)
     if reading.family == "sentinel" and len(chosen) == 1 and not mentioned:
         chosen += _servers_of(chosen[0], [group for group in groups if group not in clusters])

@@ -217,9 +217,7 @@ class Servers[C: Cluster]:
 
     def acknowledged(self, *hosts: str) -> set[str]:
         # Each command also makes the shell reap orphans, which Patroni waits for.
-        return {
-            entry for host in hosts for entry in self.run(host, "cat /run/acknowledged").split()
-        }
+        return {*self.run(host, "cat /run/acknowledged").split() for host in hosts}
 
     def lost(self, host: str, entries: set[str]) -> int:
         """Count the entries that the host's server lacks, or return 0 if it does not answer."""

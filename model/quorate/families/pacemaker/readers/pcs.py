@@ -159,10 +159,9 @@ def _sections(text: str, source: str, heading: str = "") -> list[_Line]:
         stack[-1].below.append(line := _Line(content, number, indent))
         stack.append(line)
     wrapped = [
-        line
+        *section.walk()
         for section in stack[0].below
         if section.label in {"Resources", "Stonith Devices"}
-        for line in section.walk()
     ]
     width = max(
         (line.indent + len(line.text) for line in wrapped if line.indent > margin), default=0

@@ -14,10 +14,9 @@ def commands_of(setup: Setup) -> set[str]:
     if setup.is_sentinel:
         return {*_NAMES["sentinel"].split()}
     return {
-        command
+        *commands.split()
         for since, commands in _NAMES["server"].items()
         if tuple(map(int, since.split(".")))[: len(setup.version)] <= setup.version
-        for command in commands.split()
     }
 
 

@@ -68,8 +68,7 @@ def avoidable_outage(claim: Claim) -> Avoidable | None:
 def _avoided(actual: _Outcomes, improved: _Outcomes) -> Iterator[Trace]:
     """Yield the outages that the improved design lacks, unless a single fault newly stops it."""
     fatal, still_fatal = (
-        {faults for action in actual.actions for faults in design.outages((action,))}
-        for design in (actual, improved)
+        {*design.outages((action,)) for action in actual.actions} for design in (actual, improved)
     )
     if not still_fatal <= fatal:
         return

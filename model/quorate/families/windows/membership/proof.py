@@ -331,9 +331,7 @@ def _lasting_lemmas(
         "nothing changes before the first fault",
         z3.Implies(And(*(term == 0 for term in counters.values())), _untouched(state)),
     )
-    marks = [
-        mark for label in TAKE_A_NODE if label in counters for mark in marks_of(counters[label])
-    ]
+    marks = [*marks_of(counters[label]) for label in TAKE_A_NODE if label in counters]
     every = [mark for term in counters.values() for mark in marks_of(term)]
     most, few = state.assumptions.at_most, state.witness is not None and _leaves_at_most(2, state)
 

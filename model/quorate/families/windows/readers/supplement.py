@@ -90,9 +90,7 @@ class Supplement:
     def resources_with(self, key: str) -> frozenset[str]:
         """The names of the resources in any group that set this key, like `rows_with`."""
         groups = _tables(self.value("groups"))
-        return _names_with(
-            [row for group in groups for row in _tables(group.get("resources"))], key
-        )
+        return _names_with([*_tables(group.get("resources")) for group in groups], key)
 
 
 NO_SUPPLEMENT = Supplement({}, Origin(""))

@@ -119,10 +119,9 @@ def _pending(last: LastStep) -> Fact | None:
 def _no_files(last: LastStep) -> Fact | None:
     there = last.end.volumes | last.now.in_state(ResourceState.ONLINE)
     there |= {
-        name
+        *group.in_state(ResourceState.ONLINE)
         for group in last.end.groups
         if group.owner == last.now.owner
-        for name in group.in_state(ResourceState.ONLINE)
     }
     for machine in last.group.of_kind(ResourceKind.VIRTUAL_MACHINE):
         gone = tuple(name for name in machine.writes_to if name not in there)

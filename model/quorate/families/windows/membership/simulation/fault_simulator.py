@@ -232,11 +232,7 @@ class FaultSimulator:
             if key in seen:
                 continue
             seen.add(key)
-            following = [
-                led
-                for actions in self._by_itself(run.final)
-                for led in self._extended(run, actions)
-            ]
+            following = [*self._extended(run, actions) for actions in self._by_itself(run.final)]
             if self._has_settled(run.final)[0] or not following:
                 done.append(run)
             waiting += following

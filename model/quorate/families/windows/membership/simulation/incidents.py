@@ -208,10 +208,9 @@ def in_words(incidents: Sequence[Incident], after: Sequence[str] = ()) -> tuple[
     clauses = dict[tuple[str, ...], list[str]]()
     for fault in NodeFault:
         affected = [
-            name
+            *incident.nodes
             for incident in incidents
             if isinstance(incident, OneNode) and incident.fault is fault
-            for name in incident.nodes
         ]
         if affected:
             clauses.setdefault(tuple(affected), []).append(fault.value)

@@ -211,9 +211,7 @@ class Settling:
         if not self.model.state.assumptions.partial_faults:
             return self.model.joins(self._admitted)
         cliques = sorted(self.networks, key=sorted)
-        return [
-            join for clique in cliques for join in self.model.joins_within(self._admitted, clique)
-        ]
+        return [*self.model.joins_within(self._admitted, clique) for clique in cliques]
 
     def reactions(self) -> Iterator[Move]:
         state = self.model.state

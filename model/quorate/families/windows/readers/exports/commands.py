@@ -203,10 +203,7 @@ def _cmdlet(kind: Kind, arguments: list[str], before: TypedCommand) -> TypedComm
     options = _options(arguments)
     names = [*options.get("", ()), *options.get("-name", ())]
     clusters = [
-        name
-        for option in options
-        if len(option) > 1 and "-cluster".startswith(option)
-        for name in options[option]
+        *options[option] for option in options if len(option) > 1 and "-cluster".startswith(option)
     ]
     if kind is Kind.CLUSTER or (kind is Kind.QUORUM and len(names) == 1):
         clusters, names = [*clusters, *names], []

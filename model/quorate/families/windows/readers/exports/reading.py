@@ -239,9 +239,7 @@ def read_export(
     report_failed_parameters(export, draft)
     report_renamed_votes(export, draft)
     report_skipped(skipped, export, draft)
-    report_mentions(
-        [mention for content in contents for mention in content.text.mentions], records, draft
-    )
+    report_mentions([*content.text.mentions for content in contents], records, draft)
     report_doubts(records, draft)
     notes += _unread_notes(files, contents, are_rows_read=bool(definitions))
     # The roles have the notes about the rows that they were read from.
