@@ -8,30 +8,43 @@ A test fails if its property would make `quorate check` fail, and an accepted fi
 failure. The warnings and conditions of each cluster follow the test results.
 """
 
-# pytest loads this module in every project, so quorate is imported only when it is needed.
-# ruff: noqa: PLC0415
-
 import os
 import re
 import warnings
 from collections.abc import Callable, Generator, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from fnmatch import fnmatch
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from quorate.errors import InputError
 from quorate.files.folder import peek
 from quorate.text import inert
+lazy from quorate.analysis.check import check_titles
+lazy from quorate.checker.candidates import has_cluster_word
+lazy from quorate.checker.claim import Claim
+lazy from quorate.checker.claim_files import NoClaimsError
+lazy from quorate.checker.family import Loaded, head_of
+lazy from quorate.checker.installed import families
+lazy from quorate.checker.objectives import Estimate
+lazy from quorate.checker.results import Mark
+lazy from quorate.checker.selection import Selection
+lazy from quorate.checker.settings_files import is_settings_file
+lazy from quorate.checker.specs.files import specs_in
+lazy from quorate.inputs.arguments import clusters_named
+lazy from quorate.inputs.loading import load, read_one
+lazy from quorate.inputs.paths import project_file_for
+lazy from quorate.inputs.survey import Survey, find_clusters
+lazy from quorate.report.coverage import not_checked
+lazy from quorate.report.findings import Report, not_checked_sentence
+lazy from quorate.report.text.summary import case_text, details, overview
 
-if TYPE_CHECKING:
-    from quorate.checker.family import Loaded
-    from quorate.inputs.survey import Survey
-    from quorate.report.findings import Report
+type _Loaded = Loaded[Any]
+"""A dataclass evaluates its annotations, which would load the lazy import without this alias."""
 
 SUFFIXES = {".toml", ".json"}
 """Files that are collected whatever is in them, so that a mistake in one is reported."""
@@ -46,6 +59,11 @@ _TESTS = re.compile(r"^((async )?def test|class Test\w*:|class .*TestCase)", re.
 
 _OVERVIEW = "quorate"
 """The test property that carries a cluster's report, also from a worker of pytest-xdist."""
+
+
+def __dir__() -> list[str]:
+    """List only the hooks. pytest reads each name in every project, which would import it."""
+    return [name for name in globals() if name.startswith("pytest_")]
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -113,18 +131,7 @@ class _Found:
 
     first: Path
     path: Path
-    read: Callable[[], Loaded[Any]]
-
-    @classmethod
-    def named(cls, first: Path, *paths: Path) -> _Found:
-        """Return the cluster in these arguments, with the settings file that is named after it."""
-
-        def read() -> Loaded[Any]:
-            from quorate.inputs.loading import read_one
-
-            return read_one(paths)
-
-        return cls(first, paths[0], read)
+    read: Callable[[], _Loaded]
 
 
 class _Finder:
@@ -144,7 +151,7 @@ class _Finder:
         if path.name == "pyproject.toml":
             return None
         is_named, is_matched = self.session.isinitpath(path), self.matches(path)
-        alone = _Found.named(path, path)
+        alone = _Found(path, path, lambda: read_one([path]))
         if path.suffix == ".py":
             return alone if (is_named or is_matched) and self._may_define_specs(path) else None
         if is_named:
@@ -153,8 +160,6 @@ class _Finder:
             return None
         if not (is_matched or self._is_in_asked_folder(path)):
             return None
-        from quorate.checker.settings_files import is_settings_file
-
         is_single = is_matched and path.suffix == ".toml" and not is_settings_file(path)
         if not is_single and (found := self._around(path)):
             return found
@@ -174,7 +179,7 @@ class _Finder:
             is_named = self.session.isinitpath(file) or self.matches(file)
             is_typed = self.config.args_source is pytest.Config.ArgsSource.ARGS
             is_asked = is_named or (is_typed and self.session.isinitpath(file.parent))
-            self._projects[file] = is_asked and os.path.isfile(file) and _is_project(file)
+            self._projects[file] = is_asked and file.is_file() and project_file_for(file) == file
         return self._projects[file]
 
     def _may_define_specs(self, path: Path) -> bool:
@@ -210,18 +215,14 @@ class _Finder:
         files = [*filter(Path.is_file, self._named)]
         if not any(path.suffix in SUFFIXES or _looks_like_cluster(path) for path in files):
             return {}
-        from quorate.inputs.arguments import clusters_named
-
-        try:
+        with _as_collection_error():
             named = clusters_named(self._named)
-        except InputError as error:
-            raise pytest.Collector.CollectError(_one_line(str(error))) from None
         clusters: dict[Path, _Found] = {}
         for config in (one.files for one in named):
             paths = [*config.paths, *filter(None, [config.supplement])]
             first = next(filter(Path.is_file, paths), None)
             if first and (config.others or first.suffix in SUFFIXES or _is_cluster(first)):
-                clusters |= dict.fromkeys(paths, _Found.named(first, *paths))
+                clusters |= dict.fromkeys(paths, _Found(first, paths[0], partial(read_one, paths)))
         return clusters
 
     def _named_folder(self, path: Path) -> Path | None:
@@ -265,29 +266,23 @@ _GAPS = pytest.StashKey[list[str]]()
 
 
 def _survey(folder: Path, *, run_specs: bool = False) -> Survey:
-    from quorate.inputs.survey import find_clusters
-
-    try:
+    with _as_collection_error():
         [survey] = find_clusters([folder], run_specs=run_specs)
-    except InputError as error:
-        raise pytest.Collector.CollectError(_one_line(str(error))) from None
     return survey
 
 
-def _is_project(file: Path) -> bool:
-    from quorate.inputs.paths import project_file_for
-
-    return project_file_for(file) == file
+@contextmanager
+def _as_collection_error() -> Iterator[None]:
+    try:
+        yield
+    except InputError as error:
+        raise pytest.Collector.CollectError(_one_line(str(error))) from None
 
 
 def _is_cluster(path: Path) -> bool:
     """Whether a family recognises a file, or else `check` can read it."""
     if not _looks_like_cluster(path):
         return False
-    from quorate.checker.family import head_of
-    from quorate.checker.installed import families
-    from quorate.inputs.loading import load
-
     *others, default = families().values()
     with suppress(InputError):
         is_known = any(family.recognises(path, head_of(path)) for family in others)
@@ -296,8 +291,6 @@ def _is_cluster(path: Path) -> bool:
 
 
 def _looks_like_cluster(path: Path) -> bool:
-    from quorate.checker.candidates import has_cluster_word
-
     return os.path.isfile(path) and has_cluster_word(path)
 
 
@@ -320,9 +313,6 @@ class ProjectFile(pytest.File):
 
 
 def _remember_gaps(config: pytest.Config, survey: Survey) -> None:
-    from quorate.report.coverage import not_checked
-    from quorate.report.findings import not_checked_sentence
-
     if unlisted := [_one_line(gap.warning) for gap in survey.gaps if gap.stops_check]:
         raise pytest.Collector.CollectError("\n".join(unlisted))
     if sentence := not_checked_sentence(not_checked(survey.gaps)):
@@ -360,9 +350,6 @@ class ClusterFile(pytest.File):
             scope = vars(pytest.Module.from_parent(self, path=self.path).obj)
         except Exception:  # pytest reports the error, but quorate can explain a mistake in a spec.
             return not uses_quorate
-        from quorate.checker.claim import Claim
-        from quorate.checker.specs.files import specs_in
-
         claims = scope.get("CLAIMS")
         is_ours = isinstance(claims, Sequence) and any(isinstance(own, Claim) for own in claims)
         return not (specs_in(scope) or is_ours or (uses_quorate and claims is not None))
@@ -370,17 +357,13 @@ class ClusterFile(pytest.File):
     def collect(self) -> Iterator[pytest.Item]:
         if self._is_unrelated_module():
             return
-        from quorate.checker.claim_files import NoClaimsError
-        from quorate.checker.selection import Selection
-
-        try:
-            loaded = self.loaded
-        except NoClaimsError as error:
-            if self.path.name == _PROJECT_FILE:
-                raise self.CollectError(_one_line(str(error))) from None
-            return
-        except InputError as error:
-            raise self.CollectError(_one_line(str(error))) from None
+        with _as_collection_error():
+            try:
+                loaded = self.loaded
+            except NoClaimsError:
+                if self.path.name == _PROJECT_FILE:
+                    raise
+                return
         for note_id in dict.fromkeys(note.id for note in loaded.defects):
             yield DefectItem.from_parent(self, name=note_id)
         for objective in loaded.family.objectives(loaded.config).texts:
@@ -399,8 +382,6 @@ class ClusterFile(pytest.File):
     @cached_property
     def report(self) -> Report:
         """The report of `check` about the properties whose tests were selected."""
-        from quorate.analysis.check import check_titles
-
         return check_titles(self.loaded, {title for title, _ in self.selected}).report
 
     @cached_property
@@ -419,9 +400,6 @@ class ClaimItem(pytest.Item):
     """The spec and its size; empty for a cluster."""
 
     def runtest(self) -> None:
-        from quorate.checker.results import Mark
-        from quorate.report.text.summary import case_text, details, overview
-
         report = self.parent.report
         if not self.parent.has_reported:
             texts = inert(overview(report)), *self.config.stash.get(_GAPS, [])
@@ -479,9 +457,6 @@ class ObjectiveItem(DefectItem):
     """A test for one key of [objectives]."""
 
     def runtest(self) -> None:
-        from quorate.checker.objectives import Estimate
-        from quorate.checker.results import Mark
-
         [result] = (one for one in Estimate(self.parent.loaded).results if one.id == self.name)
         if result.mark is not Mark.PASS:
             self.parent.tolerate_baseline()
