@@ -14,9 +14,6 @@ LONGEST = 80
 LISTED = 6
 """Lists of more names than this are abbreviated."""
 
-INVISIBLE = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp", "Zs"}
-ESCAPES = {"\n": r"\n", "\r": r"\r", "\t": r"\t"}
-
 _NOT_ASCII_TEXT = re.compile(r"[^\n\t -~]")
 _LOG_COMMAND = re.compile(r"^[^\S\n]*::|##[A-Za-z]{0,16}\[", re.MULTILINE)
 """`::error::` and `##[error]` of GitHub Actions, `##vso[` of Azure Pipelines, and the like."""
@@ -98,9 +95,8 @@ def escaped(text: str) -> str:
     """`text` with all invisible characters as Python escapes. This includes characters that reorder
     text, so that no name can pass for another."""
     if text.isprintable():
-        # Fast path for almost every text. It uses the same Unicode categories as below.
         return text
-    return "".join(_escaped(character) for character in text)
+    return "".join(sign if sign.isprintable() else repr(sign)[1:-1] for sign in text)
 
 
 def shell_word(text: str) -> str:
@@ -123,14 +119,6 @@ def _for_printf(character: str) -> str:
     if character.isalnum() or character in "./_":
         return character
     return "".join(f"\\{byte:03o}" for byte in os.fsencode(character))
-
-
-def _escaped(character: str) -> str:
-    if character == " " or unicodedata.category(character) not in INVISIBLE:
-        return character
-    code = ord(character)
-    plain = f"\\x{code:02x}" if code < 0x100 else f"\\u{code:04x}"
-    return ESCAPES.get(character, plain if code < 0x10000 else f"\\U{code:08x}")
 
 
 def shortened(text: str, fits: Callable[[str], bool]) -> str:
@@ -220,8 +208,3 @@ def not_allowed(mutant: str | None) -> str:
     """A sentence about a step that is possible only because that rule is broken."""
     here = but_here(mutant)
     return f"The rules do not allow this{here}." if here else "This is against the rules."
-
-
-def printable(text: str) -> str:
-    """The text on one line, with invisible characters escaped."""
-    return "".join(sign if sign.isprintable() else repr(sign)[1:-1] for sign in text)

@@ -19,7 +19,7 @@ from quorate.families.windows.readers.folder import (
 )
 from quorate.families.windows.readers.sql_server.script import SQL_LIMIT, is_setup_script
 from quorate.files.source import MOST_EXPORTED_BYTES, SourceFile, shown
-from quorate.text import printable
+from quorate.text import escaped
 
 MOST_MEMBERS = 100_000
 MOST_UNPACKED_BYTES = 4 * MOST_EXPORTED_BYTES
@@ -98,4 +98,4 @@ def _parts(info: ZipInfo) -> list[str]:
     parts = info.filename.replace("\\", "/").split("/")
     if not parts[-1] or parts[0] == "__MACOSX":
         return []
-    return [printable(part) for part in parts if part not in {"", "."}]
+    return [escaped(part) for part in parts if part not in {"", "."}]

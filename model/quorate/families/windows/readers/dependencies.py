@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from quorate.families.windows.config import HERE, DependencyError, nearest, parse_dependency
-from quorate.text import printable, without_credentials
+from quorate.text import escaped, without_credentials
 
 _WORD = re.compile(r"(?:and|or)(?![^\W_])", re.IGNORECASE)
 _BETWEEN = re.compile(r"[\s\[\]\"'`]*")
@@ -86,11 +86,11 @@ def unreadable(error: DependencyError) -> str:
     long text around the place."""
     if without_credentials(error.text) != error.text:
         return "this is not a dependency expression; put resource names in [brackets]"
-    before, after = printable(error.text[: error.start]), printable(error.text[error.start :])
+    before, after = escaped(error.text[: error.start]), escaped(error.text[error.start :])
     if len(before) > 3 * _SHOWN:
         before = f"{before[:_SHOWN]}...{before[-_SHOWN:]}"
     after = _cut(after, _SHOWN)
-    why = _cut(printable(error.why), 3 * _SHOWN)
+    why = _cut(escaped(error.why), 3 * _SHOWN)
     return f"at character {error.start + 1}, {why}: {before}{HERE}{after}"
 
 

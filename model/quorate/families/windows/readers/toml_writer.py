@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from quorate.families.windows.readers.key import KeyPath
-from quorate.text import printable
+from quorate.text import escaped
 
 type Comments = Mapping[KeyPath, Sequence[str]]
 """Lines, without the `#`, that follow the header of the table at this path. Those for the whole
@@ -128,4 +128,4 @@ def _sign(sign: str) -> str:
 
 
 def _commented(lines: Sequence[str]) -> str:
-    return "".join(f"# {printable(line)}".rstrip() + "\n" for line in lines)
+    return "".join(f"# {escaped(line)}".rstrip() + "\n" for line in lines)
