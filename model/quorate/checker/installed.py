@@ -23,7 +23,7 @@ ENTRY_POINTS = "quorate.families"
 class Families(Mapping[str, Family[Any]]):
     """The families by name. The default family is last, and gets files that no other recognises.
 
-    Asking for a broken plugin by name raises `InputError`. In `values` and `recognisers`, a
+    Asking for a broken plugin by name raises `InputError`. In `values` and `recogniser`, a
     `_BrokenPlugin` takes its place, so that the built-in families keep working.
     """
 
@@ -51,7 +51,7 @@ class Families(Mapping[str, Family[Any]]):
             except InputError as error:
                 if name not in self._packages:
                     raise
-                own = [entry.load()() for entry in self._recognisers.values()]
+                own = [*map(self.recogniser, self._recognisers)]
                 # It accepts no file, so the methods that need a configuration are never called.
                 self._loaded[name] = _BrokenPlugin(name, error, own)  # type: ignore[abstract]
         return self._loaded[name]
@@ -72,11 +72,11 @@ class Families(Mapping[str, Family[Any]]):
     def default_name(self) -> str:
         return [*self._entries][-1]
 
-    def recognisers(self, names: Iterable[str] = ()) -> Iterator[tuple[str, Recogniser]]:
-        """The recognisers of the named families, or of all. A family without one is its own."""
-        for name in names or self._entries:
-            entry = self._recognisers.get(name)
-            yield name, entry.load()() if entry else self._family(name)
+    def recogniser(self, name: str) -> Recogniser:
+        """Return a family's recogniser. A family without one is its own."""
+        entry = self._recognisers.get(name)
+        recogniser: Recogniser = entry.load()() if entry else self._family(name)
+        return recogniser
 
 
 class _BrokenPlugin(Family[Any]):

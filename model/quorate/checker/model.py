@@ -107,19 +107,14 @@ class Scenario(Protocol):
 
 class SymmetryClass(Protocol):
     """A claim without its names. Hashable, and equal only if everything is equal that the verdict
-    depends on: the systems, the properties, the covers and how they are searched for."""
+    depends on: the systems, the properties, the covers and how they are searched for.
+
+    If a scenario has the method `symmetry_class(claim)`, only one claim of each class is checked.
+    """
 
     def renamed(self, trace: Trace, of: Any) -> Trace:
         """A run of the system of `of`, an equal symmetry class, in the names of this one. Raises
         `ValueError` for a symmetry class that is not equal."""
-
-
-@runtime_checkable
-class Symmetric(Protocol):
-    """A scenario that identifies claims that differ only in names, so that only one is checked."""
-
-    def symmetry_class(self, claim: Any) -> SymmetryClass | None:
-        """The symmetry class of a claim that is made under this scenario; None if it has none."""
 
 
 @dataclass(frozen=True)

@@ -4,6 +4,7 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import click
 
@@ -25,7 +26,7 @@ from quorate.cli.shared import (
     with_settings,
 )
 from quorate.cli.streams import Preview, Printer, StatusLine, complain, complain_about
-from quorate.cli.watch import temporary_hints, watch
+from quorate.cli.watch import watch
 from quorate.inputs.changed import read_changed, without_programs
 from quorate.inputs.loading import Inputs
 from quorate.inputs.paths import project_file_for
@@ -260,7 +261,7 @@ def check(
 
     if not watched:
         raise SystemExit(run(lambda _: None))
-    with temporary_hints() as hints:
-        limits = replace(limits, hints=hints)
+    with TemporaryDirectory(prefix="quorate-hints-", ignore_cleanup_errors=True) as hints:
+        limits = replace(limits, hints=Path(hints))
         outputs = output, diagram, formats.junit, formats.sarif, formats.markdown
         raise SystemExit(watch(run, inputs, [*filter(None, outputs)]))

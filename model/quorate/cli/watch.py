@@ -2,11 +2,9 @@
 
 import os
 import time
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from signal import SIGINT
-from tempfile import TemporaryDirectory
 
 from quorate.cli.streams import complain
 from quorate.errors import NOT_USABLE, Ended, QuorateError
@@ -42,18 +40,6 @@ def watch(
         if end.number != SIGINT or not codes:
             raise
         return codes[-1]
-
-
-@contextmanager
-def temporary_hints() -> Iterator[Path | None]:
-    """Provide a folder for hints from one check to the next, or None if none can be created."""
-    try:
-        folder = TemporaryDirectory(prefix="quorate-hints-", ignore_cleanup_errors=True)
-    except OSError:
-        yield None
-    else:
-        with folder:
-            yield Path(folder.name)
 
 
 def wait_for_change(folder: SourceFolder, named: Sequence[Path], outputs: Sequence[Path]) -> None:

@@ -72,9 +72,7 @@ def _owner(settings: Path, groups: Sequence[tuple[Path, ...]]) -> tuple[Path, ..
 
 def _described_together(files: Sequence[Path]) -> Iterator[tuple[tuple[Path, ...], str]]:
     """Yield each set of several files that describe one cluster, with the name of its family."""
-    recognisers = families().recognisers()
-    while len(files) > 1 and (found := next(recognisers, None)):
-        name, recogniser = found
-        for group in [*recogniser.together(files)]:
+    for name in families():
+        for group in [*families().recogniser(name).together(files)] if files[1:] else ():
             files = [file for file in files if file not in group]
             yield (*group,), name

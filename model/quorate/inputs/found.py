@@ -197,7 +197,7 @@ def database_of(found: Found) -> DatabaseFiles | None:
     name = found.loaded.family.name if not found.family and found.loaded else found.family
     if name not in families() or name == families().default_name:
         return None
-    [(_, recogniser)] = families().recognisers([name])
+    recogniser = families().recogniser(name)
     return recogniser if isinstance(recogniser, DatabaseFiles) else None
 
 

@@ -33,7 +33,7 @@ def read_named(
         raise InputError(reason, Place.of(path))
     if family:
         return _read(family, files)
-    names = (name for name, own in families().recognisers() if own.recognises(path, head_of(path)))
+    names = (n for n in families() if families().recogniser(n).recognises(path, head_of(path)))
     family = next(names, families().default_name)
     read = _read_whole_folder if path.is_dir() else _read
     try:
@@ -92,11 +92,8 @@ def _other_clusters(folder: Path, checked: str) -> Iterator[Note]:
     """A warning if the folder also contains a cluster that the family `checked` does not read."""
     if checked not in RECOGNISERS:
         return
-    others = [
-        name
-        for name, recogniser in families().recognisers(RECOGNISERS)
-        if name not in {checked, BUILT_ON.get(checked)} and recogniser.recognises(folder, b"")
-    ]
+    rivals = (name for name in RECOGNISERS if name not in {checked, BUILT_ON.get(checked)})
+    others = [name for name in rivals if recogniser_of(name).recognises(folder, b"")]
     # The default family is slow to import, so it is asked only about files that may be its own.
     files = [
         path

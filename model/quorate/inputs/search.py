@@ -243,7 +243,7 @@ def found_among(folder: Path, files: Sequence[Path]) -> Iterator[Found]:
     for name in families():
         if name == families().default_name and all(map(is_settings_file, rest)):
             break  # The default family is slow to import.
-        [(_, recogniser)] = families().recognisers([name])
+        recogniser = families().recogniser(name)
         for config in [*recogniser.find(folder, rest)]:
             yield Found.of(name, config)
             used = [*config.inside]

@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from types import MappingProxyType
 from typing import Any
 
 from quorate.checker.family import Loaded
@@ -43,7 +42,7 @@ class Hunk:
 
 
 def hunks(
-    before: Loaded[Any], after: Loaded[Any], renamed: Mapping[str, str] = MappingProxyType({})
+    before: Loaded[Any], after: Loaded[Any], renamed: Mapping[str, str] = frozendict()
 ) -> Iterator[Hunk]:
     """Yield the changes other than comments and the `renamed` words.
 

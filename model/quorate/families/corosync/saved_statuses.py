@@ -8,7 +8,6 @@ from functools import cache
 from pathlib import Path
 
 from quorate.checker.candidates import is_candidate, is_unrelated_name
-from quorate.checker.installed import families
 from quorate.checker.listing import own_names
 from quorate.families.corosync.forms import (
     is_conf,
@@ -18,6 +17,7 @@ from quorate.families.corosync.forms import (
     texts_in,
 )
 from quorate.families.kit.health.recognition import may_be_output, resembles_status
+from quorate.families.kit.recognition import recogniser_of
 
 _MOST_LEVELS = 3
 _DATABASES = ("patroni", "sentinel", "etcd")
@@ -31,8 +31,7 @@ _MEMBER = re.compile(
 
 
 def _has_managed_cluster(folder: Path) -> bool:
-    recognisers = families().recognisers(("pacemaker", "proxmox"))
-    return any(recogniser.recognises(folder, b"") for _, recogniser in recognisers)
+    return any(recogniser_of(name).recognises(folder, b"") for name in ("pacemaker", "proxmox"))
 
 
 def saved_statuses(
@@ -113,5 +112,4 @@ def _is_unknown_status(path: Path) -> bool:
     """A database's status is left to its own family, and a failed command has its own note."""
     if _leads_to_keys(path) or not resembles_status(path):
         return False
-    recognisers = families().recognisers(_DATABASES)
-    return not any(recogniser.recognises(path.parent, b"") for _, recogniser in recognisers)
+    return not any(recogniser_of(name).recognises(path.parent, b"") for name in _DATABASES)

@@ -31,12 +31,11 @@ _ERRORS = re.compile(
 def empty_files(folder: Path, *, with_hosts: bool = False) -> Iterator[Note]:
     """Warn about each empty status or configuration file, optionally in the hosts' folders too."""
     for path in sorted(folder.glob("[!.]*")):
-        if _NEVER_EMPTY.fullmatch(path.name) and _is_blank(path):
-            problem = f"{written(path.name)} is empty, so the command that wrote it may have failed"
-            text = f"{problem}; save it again, or remove it"
-            yield Note(NoteKind.WARNING, Place.of(path), text, id="empty-file")
-        elif _NEVER_EMPTY.fullmatch(path.name) and _ERRORS.fullmatch(peek(path).head.strip()):
-            text = f"{written(path.name)} has only an error message; save it again, or remove it"
+        if is_failed_output(path):
+            problem = "has only an error message"
+            if _is_blank(path):
+                problem = "is empty, so the command that wrote it may have failed"
+            text = f"{written(path.name)} {problem}; save it again, or remove it"
             yield Note(NoteKind.WARNING, Place.of(path), text, id="empty-file")
         elif with_hosts and os.path.isdir(path):
             yield from empty_files(path)

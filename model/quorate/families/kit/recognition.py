@@ -58,8 +58,6 @@ class BuiltInFiles(Recogniser):
 @cache
 def recogniser_of(family: str) -> BuiltInFiles:
     """Return a family's recogniser, without importing the rest of the family."""
-    if family not in RECOGNISERS:
-        return BuiltInFiles()
-    [(_, recogniser)] = families().recognisers([family])
+    recogniser = families().recogniser(family) if family in RECOGNISERS else BuiltInFiles()
     assert isinstance(recogniser, BuiltInFiles)
     return recogniser

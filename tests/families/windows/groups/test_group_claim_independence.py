@@ -14,7 +14,6 @@ import pytest
 import quorate.families.windows.groups
 from proofs.windows.model_claims.catalogue import claims_about_steps_of_groups
 from quorate.checker.claim import Claim
-from quorate.checker.model import Symmetric
 from quorate.families.windows.claims import claims_about
 from quorate.families.windows.config import (
     Cluster,
@@ -108,7 +107,9 @@ def of_each_symmetry_class(claims: list[Claim]) -> list[Claim]:
     representatives = dict[Hashable, Claim]()
     for claim in claims:
         scenario = claim.scenario
-        symmetry_class = scenario.symmetry_class(claim) if isinstance(scenario, Symmetric) else None
+        symmetry_class = (
+            scenario.symmetry_class(claim) if hasattr(scenario, "symmetry_class") else None
+        )
         representatives.setdefault(claim if symmetry_class is None else symmetry_class, claim)
     return list(representatives.values())
 

@@ -27,8 +27,8 @@ from quorate.families.windows.readers import (
     Imported,
     NoteKind,
     parse_native,
+    read_cluster,
     read_document,
-    read_native,
 )
 from tests.families.windows.readers.bad_files import DISK, MODE, THREE
 
@@ -129,7 +129,7 @@ def test_rows_may_be_a_mix_of_names_and_tables():
 def test_a_byte_order_mark_and_windows_line_ends_are_tolerated(tmp_path):
     path = tmp_path / "windows.toml"
     path.write_bytes(b"\xef\xbb\xbf" + FULL.replace("\n", "\r\n").encode())
-    assert read_native(path).cluster == read(FULL).cluster
+    assert read_cluster(path).cluster == read(FULL).cluster
 
 
 ODD_NAMES = [
@@ -265,7 +265,7 @@ def test_notes_on_a_parsed_document_have_no_lines():
 def test_reading_a_file_is_parsing_its_text_under_its_path(tmp_path):
     path = pathlib.Path(tmp_path / "named.toml")
     path.write_bytes(FULL.encode())
-    assert read_native(path) == parse_native(FULL, str(path))
+    assert read_cluster(path) == parse_native(FULL, str(path))
 
 
 @pytest.mark.parametrize(

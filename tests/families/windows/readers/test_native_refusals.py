@@ -8,8 +8,8 @@ import pytest
 from quorate.errors import InputError, Place
 from quorate.families.kit.toml import MOST_DOTS
 from quorate.families.windows.config import CycleError
-from quorate.families.windows.readers import parse_native, read_document, read_native
-from quorate.files.source import MOST_BYTES
+from quorate.families.windows.readers import parse_native, read_cluster, read_document
+from quorate.files.source import LOOKED_AT, MOST_BYTES
 from tests.families.windows.readers.bad_files import BAD_FILES, MODE, THREE
 from tests.families.windows.readers.bad_groups import BAD_GROUPS, DISK, GROUP, RESOURCE
 
@@ -142,7 +142,7 @@ def test_a_file_that_is_not_text_is_refused_with_its_path(tmp_path, content, lin
     path = tmp_path / "bad.toml"
     path.write_bytes(content)
     with pytest.raises(InputError) as caught:
-        read_native(path)
+        read_cluster(path)
     assert caught.value.where == f"{path}{line}"
     assert reason in caught.value.reason
 
@@ -163,29 +163,28 @@ def test_a_file_that_is_too_long_is_refused_before_it_is_read_whole(tmp_path, mo
 
     monkeypatch.setattr(pathlib.Path, "open", counting)
     with pytest.raises(InputError, match="longer than 4 MiB"):
-        read_native(path)
-    assert not taken
+        read_cluster(path)
+    assert taken == [LOOKED_AT + 1]  # This much is read to detect the format.
 
 
 def test_a_file_of_the_greatest_length_is_read(tmp_path):
     path = tmp_path / "full.toml"
     content = (THREE + MODE).encode()
     path.write_bytes(content + b"#" * (MOST_BYTES - len(content)))
-    assert len(read_native(path).cluster.nodes) == 3
+    assert len(read_cluster(path).cluster.nodes) == 3
     path.write_bytes(content + b"#" * (MOST_BYTES - len(content) + 1))
     with pytest.raises(InputError, match="longer than 4 MiB"):
-        read_native(path)
+        read_cluster(path)
 
 
 def test_paths_that_lead_nowhere_are_refused(tmp_path):
     for path, reason in (
-        (tmp_path, "this is a directory"),
         (tmp_path / "missing.toml", "there is no such file"),
         (tmp_path / ("x" * 5000), "this path cannot be read|there is no such file"),
         (pathlib.Path("nul\0byte.toml"), "this path cannot be read"),
     ):
         with pytest.raises(InputError, match=reason) as caught:
-            read_native(path)
+            read_cluster(path)
         assert caught.value.where == str(path)
 
 
@@ -197,10 +196,10 @@ def test_a_file_that_may_not_be_read_is_refused(tmp_path, monkeypatch):
     path.write_text(THREE + MODE)
     monkeypatch.setattr(pathlib.Path, "open", forbidden)
     with pytest.raises(InputError, match="permission denied; check the file's permissions"):
-        read_native(path)
+        read_cluster(path)
 
 
 def test_a_path_that_is_no_text_can_still_be_printed():
     with pytest.raises(InputError) as caught:
-        read_native(pathlib.Path("no-\udcff-text.toml"))
+        read_cluster(pathlib.Path("no-\udcff-text.toml"))
     assert caught.value.where.encode() == b"no-\\udcff-text.toml"

@@ -42,7 +42,7 @@ from quorate.system import action_name
 @dataclass(frozen=True)
 class GroupsScenario(Restrictable):
     """A cluster with the assumptions under which its groups are checked. Satisfies
-    `quorate.checker.model.Scenario`, and `Symmetric`, `Relaxable` and `HasEffort`."""
+    `quorate.checker.model.Scenario`, `Relaxable` and `HasEffort`."""
 
     family = "windows"
     property_types = PROPERTIES

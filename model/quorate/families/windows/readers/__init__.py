@@ -20,7 +20,6 @@ from quorate.families.windows.readers.key import Touches as Touches, key_path as
 from quorate.families.windows.readers.native import (
     parse_native as parse_native,
     read_document as read_document,
-    read_native as read_native,
 )
 from quorate.families.windows.readers.remarks import encoding_notes
 from quorate.families.windows.readers.schema import json_schema as json_schema

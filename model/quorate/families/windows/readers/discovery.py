@@ -4,13 +4,12 @@ If a file looks like one and cannot be read, it is included, so that the reader 
 other files are only counted.
 """
 
-import enum
 import os
 import re
 import tomllib
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
-from typing import assert_never
 
 from quorate.checker.candidates import is_document
 from quorate.checker.family import ConfigFile
@@ -36,35 +35,18 @@ _NODES = re.compile(r"^\s*(nodes\s*=|\[\[\s*nodes\s*\]\]|\[quorum\]|quorum\.mode
 _SUFFIXES = frozenset({".toml", ".conf", ".md", "", *EXPORT_SUFFIXES})
 
 
-class _Sign(enum.Enum):
-    """What the content of a file looks like."""
-
-    CLUSTER = "a cluster"
-    PART = "a part of an export"
-    PERHAPS_PART = "objects with properties that other programs have too"
-    NOTHING = "nothing that is known"
-
-
 def configs_in(folder: Path, paths: Sequence[Path]) -> Iterator[ConfigFile]:
     """The clusters that the files of one folder describe."""
-    clusters, parts, has_parts = list[Path](), set[Kind](), False
-    for path in paths:
-        sign, kinds = _sign(path)
-        match sign:
-            case _Sign.CLUSTER:
-                clusters.append(path)
-            case _Sign.PART | _Sign.PERHAPS_PART:
-                parts |= kinds
-                has_parts |= sign is _Sign.PART
-            case _Sign.NOTHING:
-                pass
-            case _:
-                assert_never(sign)
+    kinds = {path: _kinds_in(path) for path in paths if _may_be_read(path)}
+    clusters = [path for path in kinds if _is_cluster(path, kinds[path])]
+    listings = [path for path in kinds if kinds[path] and not are_a_cluster(kinds[path])]
+    parts = {*kinds[path] for path in listings}
     exports = [path for path in clusters if path.suffix.lower() != ".toml"]
     # Beside an export, a text with commands is more likely to be somebody's notes.
     scripts = [path for path in paths if path.suffix.lower() == ".ps1" or not (exports or parts)]
     others = [p for p in paths if _is_zipped_export(p) or (p in scripts and _builds(p))]
-    if (has_parts and len(exports) == 1) or (not exports and are_a_cluster(parts)):
+    has_parts = len(exports) == 1 and any(map(_is_certainly_of_windows, listings))
+    if has_parts or (not exports and are_a_cluster(parts)):
         clusters = [folder, *(path for path in clusters if path not in exports)]
     found = [*others, *clusters]
     is_single = len(found) == 1 and found[0] != folder and found[0].suffix.lower() != ".toml"
@@ -97,31 +79,34 @@ def _is_zipped_export(path: Path) -> bool:
     return are_a_cluster({kind for source, text in files for kind in kinds_in(text, source)})
 
 
-def _sign(path: Path) -> tuple[_Sign, frozenset[Kind]]:
-    suffix, nothing = path.suffix.lower(), frozenset[Kind]()
-    is_readme = path.name.upper().startswith("README")
+def _may_be_read(path: Path) -> bool:
+    suffix, is_readme = path.suffix.lower(), path.name.upper().startswith("README")
     if suffix not in _SUFFIXES or is_readme or is_settings_file(path) or path.is_fifo():
-        return _Sign.NOTHING, nothing
-    file = peek(path)
-    file_format = format_of(path.name, file.head)
-    has_words = bool(re.search(CLUSTER_WORDS, file.head))
-    if suffix != ".toml" and file_format not in EXPORT_FORMATS:
-        return _Sign.NOTHING, nothing
+        return False
+    return suffix == ".toml" or format_of(path.name, peek(path).head) in EXPORT_FORMATS
+
+
+def _kinds_in(path: Path) -> frozenset[Kind]:
+    with suppress(InputError):
+        if path.suffix.lower() != ".toml":
+            return kinds_in(peek(path).text(EXPORT), shown(path))
+    return frozenset()
+
+
+def _is_cluster(path: Path, kinds: frozenset[Kind]) -> bool:
+    is_toml = path.suffix.lower() == ".toml"
     try:
         text = current_folder().file(path).text(EXPORT)
     except InputError:
         # Its reader will say why it cannot be read.
-        return (_Sign.CLUSTER if suffix == ".toml" or has_words else _Sign.NOTHING), nothing
-    if suffix == ".toml":
-        return (_Sign.CLUSTER if _has_cluster_keys(text) else _Sign.NOTHING), nothing
-    kinds = kinds_in(text, shown(path))
-    if not kinds:
-        return _Sign.NOTHING, kinds
-    if are_a_cluster(kinds):
-        return _Sign.CLUSTER, kinds
-    return (
-        _Sign.PART if has_words or file_format is not Format.JSON else _Sign.PERHAPS_PART
-    ), kinds
+        return is_toml or bool(re.search(CLUSTER_WORDS, peek(path).head))
+    return _has_cluster_keys(text) if is_toml else are_a_cluster(kinds)
+
+
+def _is_certainly_of_windows(listing: Path) -> bool:
+    """The JSON of other programs has objects with the same properties."""
+    head = peek(listing).head
+    return bool(re.search(CLUSTER_WORDS, head)) or format_of(listing.name, head) is not Format.JSON
 
 
 def _has_cluster_keys(text: str) -> bool:

@@ -5,7 +5,6 @@ The reader, the JSON Schema and the tables in docs/reference/keys.md are derived
 
 from collections.abc import Mapping
 from functools import cache
-from types import MappingProxyType
 
 from quorate.checker.notes import NoteKind
 from quorate.families.windows.config import (
@@ -134,7 +133,7 @@ def rule_of(mode: str, has_witness: bool, kind: str | None) -> QuorumRule:
 @cache
 def keys_in(table: str) -> Mapping[str, Key]:
     """The keys of a table by name, in the order of the documentation."""
-    return MappingProxyType({key.name: key for key in KEYS if key.table == table})
+    return frozendict({key.name: key for key in KEYS if key.table == table})
 
 
 @cache

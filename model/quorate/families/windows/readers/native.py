@@ -109,14 +109,7 @@ from quorate.families.windows.readers.virtual_disks import (
 )
 from quorate.families.windows.readers.wait_keys import read_objectives, read_timers
 from quorate.families.windows.stored import upgraded
-from quorate.files.folder import read_text
-from quorate.files.source import shown
 from quorate.text import MASK, masked_label
-
-
-def read_native(path: pathlib.Path) -> Imported:
-    """The cluster in a file. Raises only `InputError`."""
-    return parse_native(read_text(path), shown(path))
 
 
 def parse_native(text: str, source: str) -> Imported:

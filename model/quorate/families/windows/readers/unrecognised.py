@@ -21,9 +21,8 @@ from quorate.families.windows.readers.detect import (
     format_of,
 )
 from quorate.families.windows.readers.exports.reading import kinds_in
-from quorate.families.windows.readers.folder import EXPORT_SUFFIXES, MOST_FILES
 from quorate.files.folder import peek
-from quorate.files.source import LOOKED_AT, MOST_EXPORTED_BYTES, shown
+from quorate.files.source import LOOKED_AT, shown
 
 _WINDOWS_FORMATS = frozenset(
     {Format.CLIXML, Format.CONVERTED_XML, Format.VALIDATION_REPORT, Format.CLUSTER_LOG}
@@ -71,15 +70,7 @@ def other_file(path: Path, text: str) -> InputError | None:
 
 
 def other_folder(folder: Path) -> InputError | None:
-    """The error for a folder whose first files show no Windows cluster, like `other_file`. Returns
-    None also if the folder exceeds a limit or cannot be opened, which its reader reports."""
-    try:
-        entries = [*islice(folder.iterdir(), MOST_FILES + 1)]
-        read = (p for p in entries if p.suffix.lower() in EXPORT_SUFFIXES and p.is_file())
-        if len(entries) > MOST_FILES or sum(p.stat().st_size for p in read) > MOST_EXPORTED_BYTES:
-            return None
-    except OSError:
-        return None
+    """The error for a folder whose first files show no Windows cluster, like `other_file`."""
     files = [*filter(os.path.isfile, islice(all_below(folder), _LOOKED_AT_IN_A_FOLDER))]
     if any(_shows_windows(shown(path), peek(path).head) for path in files):
         return None
