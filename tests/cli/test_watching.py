@@ -7,7 +7,8 @@ import sys
 
 import pytest
 
-from quorate.cli.watch import wait_for_change
+from quorate.cli.watch import wait_for_change, watch
+from quorate.errors import Ended
 from quorate.files.folder import SourceFolder, stamp_of
 from quorate.inputs.loading import read_inputs
 from tests.cli.running import CLUSTERS, posix_only, quorate
@@ -65,6 +66,27 @@ def test_a_file_is_read_when_it_is_there_and_whole(tmp_path, monkeypatch):
 def test_a_change_to_any_file_of_a_cluster_is_seen(tmp_path, monkeypatch, example, edited):
     path = add(example, tmp_path / example)
     assert pauses_until_change(monkeypatch, path, lambda: (tmp_path / edited).write_text("#")) == 2
+
+
+def test_a_new_settings_file_beside_a_folder_starts_another_check(tmp_path, monkeypatch):
+    path, supplements = add("etcd-three-zones", tmp_path / "etcd"), []
+    for own in path.glob("*.with.toml"):
+        own.unlink()
+    settings, pauses = tmp_path / "etcd.with.toml", iter(range(5))
+
+    def check(_):
+        supplements.append(read_inputs([path]).loaded[0].supplement)
+        if supplements[1:]:
+            raise Ended(signal.SIGINT)
+        return 0
+
+    def sleep(_):
+        if next(pauses) == 0:
+            settings.write_text("[survives]\ncrash = 1\n")
+
+    monkeypatch.setattr("time.sleep", sleep)
+    watch(check, [path], [])
+    assert supplements == [None, str(settings)]
 
 
 def test_a_change_to_a_module_of_a_spec_is_seen(tmp_path, monkeypatch):

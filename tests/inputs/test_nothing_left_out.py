@@ -192,3 +192,19 @@ def test_init_ci_gates_a_build_script_and_names_a_hidden_cluster(root):
     assert 'files = ["web/cluster.bash"]' in project
     assert 'path = ".dr/corosync.conf"' in project
     assert quorate("check", cwd=root).returncode == 0
+
+
+def test_a_cluster_file_is_named_when_its_folder_has_a_settings_file(tmp_path):
+    file = add("availability-group.toml", tmp_path / "lab" / "cluster.toml")
+    (tmp_path / "lab.with.toml").write_text(TWO_CRASHES)
+    with pytest.raises(api.InputError, match="put its settings into this cluster file") as caught:
+        read_inputs([file.parent])
+    assert caught.value.where == str(file)
+
+
+def test_the_heading_of_a_putty_log_is_no_unread_text(root):
+    heading = f"{'=~' * 11}= PuTTY log 2026.10.01 10:00:00 {'=~' * 11}=\n"
+    prompt = "[root@oak ~]# cat /etc/corosync/corosync.conf\n"
+    configuration = (root / "prod" / "corosync.conf").read_text()
+    (root / "putty.log").write_text(heading + prompt + configuration)
+    assert not doubts(root / "putty.log")

@@ -11,6 +11,7 @@ _ENCODINGS = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be",
 _FENCED = r"(\s*+)```\w*+([^`]*+)(?:```\s*)?"
 _TERMINAL_CODE = re.compile(r"\x1b\[[\d;?]*+[mhlK]|\x1b\]0;[^\x07\x1b]*+\x07")
 """Colours, modes and the window's title."""
+_PUTTY_HEADING = re.compile(r"(?:=~){11}= PuTTY log [\d.: ]++(?:=~){11}=")
 
 
 def encoding_of(content: bytes) -> str:
@@ -36,4 +37,4 @@ def plain(text: str) -> str:
         text = text.replace("\r", "\n")
     if "```" in text[:100] and (fenced := re.fullmatch(_FENCED, text)):
         text = fenced[1] + fenced[2]
-    return _TERMINAL_CODE.sub("", text)
+    return _TERMINAL_CODE.sub("", _PUTTY_HEADING.sub("", text))

@@ -250,11 +250,13 @@ PROXIED = {
         (3, PROXIED | {"lb/a.conf": "server <a|b>;\n"}),
         (0, PROXIED | {"lb/b.conf": "server <a|b>;\n"}),
         (0, PROXIED | {"db/haproxy.cfg": "# <A|B>\nserver a\n"}),
+        (3, PROXIED | {"db/notify": "#!/bin/<sh|false>\ntrue\n"}),
         (0, PROXIED | {"db/README.md": "<A|B>\n"}),
+        (0, PROXIED | {"db/NOTES.txt": "<A|B>\n"}),
         (0, PROXIED | {"db/local.cfg": "<A|B>\n", ".gitignore": "local.cfg\n"}),
         (0, {"web.sh": SETUP + ADDRESS, "app/a.cfg": "<a|b>\n", "setup.py": "<a|b>\n"}),
     ],
-    ids=range(10),
+    ids=range(12),
 )
 def test_a_change_to_an_unread_file_of_a_cluster_needs_no_words_to_stop_the_gate(code, files):
     report, name = edited(files), [*files][-1]

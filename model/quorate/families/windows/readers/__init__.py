@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.checker.notes import Note as Note, NoteKind as NoteKind
+from quorate.checker.settings_files import is_cluster_file
 from quorate.errors import InputError
 from quorate.families.windows.readers.detect import (
     EXPORT_FORMATS,
@@ -49,6 +50,11 @@ lazy from quorate.families.windows.readers.unrecognised import (
     other_archive,
     other_file,
     other_folder,
+)
+
+_TAKES_NO_SETTINGS = (
+    "a settings file (--with) can only be added to an export; put its settings into this cluster "
+    "file instead"
 )
 
 
@@ -112,11 +118,7 @@ def _read_content(
     source, file_format = file.source, format_of(file.source, file.head)
     if file_format is Format.NATIVE:
         if supplement is not None:
-            raise InputError(
-                "a settings file (--with) can only be added to an export; put its settings into "
-                "this cluster file instead",
-                source,
-            )
+            raise InputError(_TAKES_NO_SETTINGS, source)
         imported = parse_native(file.text(), source)
     elif file_format in EXPORT_FORMATS:
         files = [(source, file.text(EXPORT))]
@@ -143,6 +145,8 @@ def _read_folder(
             return built
         if of_groups and not any(map(is_exported, entries)):
             return read_alone(texts_of([*of_groups, *named]), shown(path), supplement)
+        if supplement and (own := next(filter(is_cluster_file, entries), None)):
+            raise InputError(_TAKES_NO_SETTINGS, shown(own)) from None
         raise other_folder(path) or error from error.__cause__
     # Beside a build script, the same files would count as unread.
     for file in folder.paths:
