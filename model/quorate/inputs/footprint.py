@@ -30,6 +30,8 @@ from quorate.inputs.found import Found, nodes_of
 from quorate.inputs.paths import PROJECT_FILE
 
 _MAY_NAME_FILES = {".sh", ".bash", ".ps1", ".yml", ".yaml", ".conf"}
+_COMMENTS = {".ini": "[#;]", ".sql": "--", ".xml": "<!--[^>]*-->$", "keepalived.conf": "[#!]"}
+"""How a comment begins, by the suffix or the name of a file. The default is #, except for #!."""
 
 
 def files_of(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
@@ -129,9 +131,8 @@ def contents(file: Path, nodes: Collection[str] = ()) -> object:
     except InputError as error:
         return peek(file).content if os.access(file, os.R_OK) else error.reason
     part = cluster_part([file], nodes) if deployment_kind(file) == COMPOSE else ""
-    lines = (line.rstrip() for line in (part or text).split("\n"))
-    # In a saved terminal, a command can follow a #.
-    is_pasted = file.suffix in PASTED
-    return "\n".join(
-        line for line in lines if line and (is_pasted or not re.match(r"\s*#(?!!)", line))
-    )
+    lines = (line.rstrip() for line in (part or text).split("\n") if line.strip())
+    if file.suffix in PASTED:
+        return "\n".join(lines)  # In a saved terminal, a command can follow a #.
+    comment = _COMMENTS.get(file.name) or _COMMENTS.get(file.suffix, "#(?!!)")
+    return "\n".join(line for line in lines if not re.match(comment, line.lstrip()))

@@ -251,12 +251,16 @@ PROXIED = {
         (0, PROXIED | {"lb/b.conf": "server <a|b>;\n"}),
         (0, PROXIED | {"db/haproxy.cfg": "# <A|B>\nserver a\n"}),
         (3, PROXIED | {"db/notify": "#!/bin/<sh|false>\ntrue\n"}),
+        (0, PROXIED | {"db/pgbouncer.ini": "; <A|B>\npool_size = 5\n"}),
+        (0, PROXIED | {"db/keepalived.conf": "! <A|B>\nglobal_defs {}\n"}),
+        (0, PROXIED | {"db/init.sql": "-- <A|B>\nSELECT 1;\n"}),
+        (3, PROXIED | {"db/init.sql": "SELECT * FROM\n#<a|b>;\n"}),
         (0, PROXIED | {"db/README.md": "<A|B>\n"}),
         (0, PROXIED | {"db/NOTES.txt": "<A|B>\n"}),
         (0, PROXIED | {"db/local.cfg": "<A|B>\n", ".gitignore": "local.cfg\n"}),
         (0, {"web.sh": SETUP + ADDRESS, "app/a.cfg": "<a|b>\n", "setup.py": "<a|b>\n"}),
     ],
-    ids=range(12),
+    ids=range(16),
 )
 def test_a_change_to_an_unread_file_of_a_cluster_needs_no_words_to_stop_the_gate(code, files):
     report, name = edited(files), [*files][-1]

@@ -53,7 +53,8 @@ def _in_folder(survey: Survey, loaded: Loaded[Any], *, is_top: bool) -> list[Pat
     folder = folder_of(loaded)
     homes = {folder_of(one.loaded) for one in survey.clusters if one.loaded}
     if is_top or any(folder in home.parents for home in homes):
-        paths = [*folder.glob("[!.]*"), *folder.glob(".env*")]
+        hosts = {path.parent for path in loaded.files_read if folder in path.parents}
+        paths = [*(*own.glob("[!.]*"), *own.glob(".env*")) for own in {folder, *hosts}]
     else:
         paths = [*all_below(folder), *folder.glob(".env*"), *folder.glob("*/.env*")]
     return [path for path in paths if not (is_top and _is_of_application(path))]
