@@ -38,7 +38,7 @@ lazy from quorate.checker.specs.files import specs_in
 lazy from quorate.inputs.arguments import clusters_named
 lazy from quorate.inputs.loading import load, read_one
 lazy from quorate.inputs.paths import project_file_for
-lazy from quorate.inputs.survey import Survey, find_clusters
+lazy from quorate.inputs.survey import Survey, find_clusters, folder_of_all
 lazy from quorate.report.coverage import not_checked
 lazy from quorate.report.findings import Report, not_checked_sentence
 lazy from quorate.report.text.summary import case_text, details, overview
@@ -154,7 +154,7 @@ class _Finder:
         alone = _Found(path, path, lambda: read_one([path]))
         if path.suffix == ".py":
             return alone if (is_named or is_matched) and self._may_define_specs(path) else None
-        if is_named:
+        if is_named or path in self._named_clusters:
             return self._named_clusters.get(path)
         if any(map(self.asks_for_project, (folder / _PROJECT_FILE for folder in path.parents))):
             return None
@@ -212,10 +212,15 @@ class _Finder:
     @cached_property
     def _named_clusters(self) -> dict[Path, _Found]:
         """Map each command-line path to its cluster, grouping files as `check` does."""
-        files = [*filter(Path.is_file, self._named)]
-        if not any(path.suffix in SUFFIXES or _looks_like_cluster(path) for path in files):
+        below = (*sorted(path.rglob("[!.]*")) for path in self._named if self._named[1:])
+        files = [*filter(Path.is_file, (*self._named, *below))]
+        first = next((p for p in files if p.suffix in SUFFIXES or _looks_like_cluster(p)), None)
+        if not first:
             return {}
         with _as_collection_error():
+            if folder := folder_of_all(self._named, None):
+                whole = _Found(first, folder, partial(read_one, self._named))
+                return dict.fromkeys((*self._named, *files), whole)
             named = clusters_named(self._named)
         clusters: dict[Path, _Found] = {}
         for config in (one.files for one in named):

@@ -68,11 +68,11 @@ def test_a_change_to_any_file_of_a_cluster_is_seen(tmp_path, monkeypatch, exampl
     assert pauses_until_change(monkeypatch, path, lambda: (tmp_path / edited).write_text("#")) == 2
 
 
-def test_a_new_settings_file_beside_a_folder_starts_another_check(tmp_path, monkeypatch):
-    path, supplements = add("etcd-three-zones", tmp_path / "etcd"), []
-    for own in path.glob("*.with.toml"):
-        own.unlink()
-    settings, pauses = tmp_path / "etcd.with.toml", iter(range(5))
+@pytest.mark.parametrize("named", ["prod", "prod/corosync.conf"])
+def test_a_new_settings_file_beside_a_folder_starts_another_check(tmp_path, monkeypatch, named):
+    add("corosync-three-nodes.conf", tmp_path / "prod" / "corosync.conf")
+    path, settings = tmp_path / named, tmp_path / "prod.with.toml"
+    supplements, pauses = [], iter(range(5))
 
     def check(_):
         supplements.append(read_inputs([path]).loaded[0].supplement)

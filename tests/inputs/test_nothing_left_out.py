@@ -6,7 +6,7 @@ import quorate as api
 from quorate.inputs.changed import read_changed
 from quorate.inputs.loading import read_inputs
 from quorate.report.coverage import coverage_exit_code
-from tests.cli.running import quorate
+from tests.cli.running import posix_only, quorate
 from tests.inputs.test_repositories import TWO_CRASHES, add
 
 COROSYNC = "corosync-three-nodes.conf"
@@ -98,7 +98,41 @@ def test_requirements_in_an_unusual_place_prevent_a_pass(tmp_path, name):
 def test_the_settings_of_a_folder_prevent_a_pass_of_one_of_its_files(root):
     (root / "prod" / "haproxy.cfg").write_text("backend a\n")
     (root / "prod.with.toml").write_text(TWO_CRASHES)
-    assert coverage_exit_code(read_inputs([root / "prod" / "corosync.conf"]).gaps) == 3
+    assert doubts(root / "prod" / "corosync.conf") == {"unused-supplement"}
+
+
+@pytest.mark.parametrize("name", [".quorate.toml", "corosync.with.yaml"])
+def test_a_hidden_or_yaml_settings_file_counts_against_a_named_file(root, name):
+    (root / "prod" / name).write_text(TWO_CRASHES)
+    assert doubts(root / "prod" / "corosync.conf") == {"unused-supplement"}
+
+
+def test_a_settings_file_with_the_name_of_one_of_two_clusters_counts_against_it(tmp_path):
+    other, named = add("export.json", tmp_path / "a.json"), add(COROSYNC, tmp_path / "prod.conf")
+    (tmp_path / "prod.toml").write_text(TWO_CRASHES)
+    assert (doubts(other), doubts(named)) == (set(), {"unused-supplement"})
+
+
+@pytest.mark.parametrize("name", ["sql.with.toml", "settings.toml"])
+def test_a_settings_file_beside_a_cluster_file_counts_unless_an_export_has_it(tmp_path, name):
+    cluster = add("availability-group.toml", tmp_path / "sql.toml")
+    (tmp_path / name).write_text(TWO_CRASHES)
+    [note] = (note for note in api.load(cluster).notes if note.id == "unused-supplement")
+    assert note.text.endswith("move its lines into the cluster file")
+    add("export.json", tmp_path / "sql.json")
+    assert not doubts(cluster)
+
+
+@posix_only
+@pytest.mark.parametrize("name", ["prod.with.toml", "prod/a.with.toml", "prod/settings.toml"])
+def test_a_link_to_a_file_keeps_the_settings_of_its_target(root, name):
+    (root / name).write_text(TWO_CRASHES)
+    target, link = root / "prod" / "corosync.conf", root / "links" / "link.conf"
+    link.parent.mkdir()
+    link.symlink_to(target)
+    assert api.load(link).supplement or doubts(link)
+    assert api.load(link).supplement == api.load(target).supplement
+    assert doubts(link) == doubts(target)
 
 
 def test_a_status_beside_a_windows_build_script_prevents_a_pass(tmp_path):

@@ -258,3 +258,14 @@ def test_links_are_followed_unless_they_loop_and_a_broken_one_is_an_error(cluste
         (clusters / name).symlink_to(target)
     inputs = read_inputs([clusters])
     assert ([*map(str, inputs.unreadable)], len(inputs.loaded)) == (["clusters/gone"], 4)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("pattern", ["*", "*/*.conf"])
+def test_pytest_reads_the_parts_of_a_folder_as_check_does(pytester, pattern):
+    folder = add("sentinel-three-hosts", pytester.path / "kv")
+    paths = sorted(folder.glob(pattern))
+    assert len({item.parent for item in pytester.inline_genitems(*PLUGIN, *paths)[0]}) == 1
+    assert pytester.inline_run(*PLUGIN, *paths).ret == pytest.ExitCode.OK
+    (folder / "settings.toml").write_text(TWO_CRASHES, encoding="utf-8")
+    assert pytester.inline_run(*PLUGIN, *paths).ret == pytest.ExitCode.TESTS_FAILED

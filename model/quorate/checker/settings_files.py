@@ -44,6 +44,13 @@ def settings_of(*paths: Path) -> Path | None:
     return next(iter(found), None)
 
 
+def settings_near(folder: Path) -> list[Path]:
+    """Return what may be the settings of a file in a folder. Few of the other files are opened."""
+    likely = (path for path in folder.glob("*") if re.search(r"(?i)\.toml|\.with\.", path.name))
+    beside = (path for path in named_after(folder) if path.parent != folder)
+    return sorted({*beside, *filter(has_settings, likely)})
+
+
 def is_cluster_file(path: Path) -> bool:
     """Whether a TOML file has a quorum setting. A settings file may list nodes too."""
     return path.suffix == ".toml" and bool(_QUORUM.search(peek(path).skimmed))

@@ -26,8 +26,9 @@ def watch(
     codes = list[int]()
     try:
         while True:
-            # A settings file may appear beside a folder.
-            watched = (*paths, *(Path(os.path.abspath(path)).parent for path in paths))
+            # A settings file may appear beside a path, or beside the folder that it is in.
+            parents = [Path(os.path.abspath(path)).parent for path in paths]
+            watched = (*paths, *parents, *(Path(f"{parent}.with.toml") for parent in parents))
             folder = SourceFolder(stamps={path: stamp_of(path) for path in watched})
             try:
                 with folder.in_use():

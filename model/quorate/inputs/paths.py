@@ -6,7 +6,7 @@ from os import PathLike
 from pathlib import Path
 
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.settings_files import is_cluster_file
+from quorate.checker.settings_files import is_cluster_file, settings_near
 
 type AnyPath = str | PathLike[str]
 
@@ -18,15 +18,19 @@ def optional_path(path: AnyPath | None) -> Path | None:
 
 
 def normalised(argument: AnyPath) -> Path:
-    """Return a path without detours. A link stays, unless it would hide a quorate.toml."""
+    """Return a path without detours. A link stays, unless it would hide its target's settings."""
     path = Path(argument)
     if not os.path.exists(path):
         return path
     short, real = Path(os.path.normpath(path)), path.resolve()
     if not (os.path.exists(short) and os.path.samefile(short, path)):
         return real  # After a link, .. leads to the parent of its target.
-    is_link = real != Path(os.path.abspath(short))
-    return real if is_link and project_file_for(real) and not project_file_for(short) else short
+    if real == Path(os.path.abspath(short)) or project_file_for(short):
+        return short
+    is_link_to_file = short.is_symlink() and real.is_file()
+    has_settings = is_link_to_file and settings_near(real.parent)
+    hides_settings = has_settings and not settings_near(short.parent)
+    return real if hides_settings or project_file_for(real) else short
 
 
 def project_file_for(path: Path) -> Path | None:

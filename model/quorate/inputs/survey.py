@@ -117,7 +117,7 @@ class Survey:
             own = {path for path in self._acting_on(cluster) if self._is_own(path, cluster)}
             found = (self._not_unchecked(path, lines_for(path, cluster)) for path in sorted(own))
             notes = [*map(unread_note, filter(None, found))]
-            notes += (settings_note(path) for path in sorted(own) if has_settings(path))
+            notes += (settings_note(path, cluster) for path in sorted(own) if has_settings(path))
             clusters.append(cluster.with_lines(own, notes))
             doubted.update(Path(note.place.source) for note in notes)
         gaps = [
@@ -139,7 +139,7 @@ class Survey:
     def _is_own(self, path: Path, cluster: Found) -> bool:
         notes = cluster.loaded.notes if cluster.loaded else ()
         is_noted = any(Path(note.place.source) == path for note in notes)
-        return is_noted or is_own(path, cluster, self.clusters)
+        return is_noted or not self.scan or is_own(path, cluster, self.clusters)
 
     def with_lines(self, gap: Gap) -> Gap | None:
         """Add the lines by which a file acts on clusters. Return None if all are accepted."""
@@ -195,12 +195,12 @@ def find_clusters(
             return Survey(path, owners or [named])
         return _as_named(named)
 
-    if not settings and (folder := _folder_of_all([*map(normalised, paths)], supplement)):
+    if not settings and (folder := folder_of_all([*map(normalised, paths)], supplement)):
         paths = [folder]
     return [*map(survey, clusters_named(paths, supplement, settings))]
 
 
-def _folder_of_all(paths: Sequence[Path], supplement: AnyPath | None) -> Path | None:
+def folder_of_all(paths: Sequence[Path], supplement: AnyPath | None) -> Path | None:
     """Return the folder of one cluster, if the paths are all its parts, as in `check cluster/*`.
 
     That matters if the folder has a settings file, or if the parts do not stand alone.
@@ -238,7 +238,7 @@ def _as_named(named: Found) -> Survey:
     if not named.loaded or named.loaded.family is CLAIM_FILES:
         return Survey(named.path, [named])
     if not named.path.is_dir():
-        return Survey(named.path, [named], [*settings_beside(named)])
+        return Survey(named.path, [named], settings_beside(named))
     scan = Scan(named.path)
     scan.clusters = [named]
     return Survey.of_scan(scan)

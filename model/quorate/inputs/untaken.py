@@ -12,8 +12,9 @@ from quorate.checker.settings_files import (
     SUFFIXES,
     has_requirements,
     has_settings,
+    is_cluster_file,
     is_settings_file,
-    named_after,
+    settings_near,
 )
 from quorate.errors import Place
 from quorate.inputs.found import Found, is_host
@@ -32,6 +33,7 @@ _UNUSED = (
     "its sites and requirements are not read; name it after its cluster, as in NAME.with.toml, or "
     "pass it with --with"
 )
+_NOT_FOR_CLUSTER_FILES = "a cluster file takes none; move its lines into the cluster file"
 
 
 def untaken_in(scan: Scan, clusters: Sequence[Found], project: Project | None) -> Iterator[Gap]:
@@ -97,23 +99,24 @@ def _unused_settings(
                 yield Gap(path, _UNUSED, stops_check=not (project and project.allows_unlisted))
 
 
-def settings_beside(named: Found) -> Iterator[Gap]:
-    """Yield a gap for each unread settings file beside a file, unless another cluster is there."""
+def settings_beside(named: Found) -> list[Gap]:
+    """Return a gap for each unread settings file beside a file, unless it may be another's."""
     if named.files.supplement or not (named.loaded and os.path.isfile(named.path)):
-        return
+        return []
     folder = common_folder(named.files.paths)
+    if not (unused := [path for path in settings_near(folder) if path not in named.files_read]):
+        return []
     files = [path for path in sorted(folder.glob("[!.]*")) if path not in named.files_read]
-    unused = [path for path in named_after(folder) if path.parent != folder]
-    if named.path.suffix != ".toml":  # A cluster file has its own settings.
-        unused += (path for path in files if ".toml" in path.name.lower() and has_settings(path))
     of_others = {f"{path.stem}{suffix}" for path in files for suffix in SUFFIXES}
-    unused = [path for path in unused if not (path in named.files_read or path.name in of_others)]
+    unused = [path for path in unused if path.name not in of_others]
     others = (one for one in found_among(folder, files) if one.stands_alone) if unused else ()
-    if not any(one.nodes != named.nodes for one in others):
-        for path in unused:
-            yield Gap(path, _UNUSED, stops_check=True, acts_on=(named.loaded.source,))
+    # A cluster file may have been converted from the export beside it, with these settings.
+    if any(one.nodes != named.nodes or is_cluster_file(named.path) for one in others):
+        unused = [path for path in unused if path.name.startswith(f"{named.path.stem}.")]
+    return [Gap(path, _UNUSED, stops_check=True, acts_on=(named.loaded.source,)) for path in unused]
 
 
-def settings_note(path: Path) -> Note:
-    text = f"{written(path.name)} is a settings file, but {_UNUSED}"
+def settings_note(path: Path, cluster: Found) -> Note:
+    why = _NOT_FOR_CLUSTER_FILES if is_cluster_file(cluster.path) else _UNUSED
+    text = f"{written(path.name)} is a settings file, but {why}"
     return Note(NoteKind.WARNING, Place.of(path), text, id="unused-supplement")

@@ -185,7 +185,7 @@ def verdict(reports: Sequence[Report]) -> str:
         parts = [*(parts or [_NOTHING_CHECKED]), f"{number_of(count, 'path')} not checked"]
     code = worst_exit_code(report.required_exit_code for report in reports)
     if code and not any(report.exit_code for report in required):
-        parts[0] = f"UNKNOWN: quorate.toml is incomplete; {parts[0].partition(': ')[2]}"
+        parts[0] = f"UNKNOWN: the check is incomplete; {parts[0].partition(': ')[2]}"
     return "; ".join(parts) or _NOTHING_CHECKED
 
 
