@@ -167,7 +167,8 @@ def objection(path: Path, clusters: Sequence[Found], root: Path) -> str | None:
         return None if is_known else why_damaged(path, root)
     users = [one for one in clusters if one.uses(path)]
     if not users:
-        return "this settings file belongs to no cluster; give it the name of its cluster"
+        remedy = "name it after its cluster, or move its lines into a Windows cluster file"
+        return f"this settings file belongs to no cluster; {remedy}"
     if len(users) > 1 and any(one.loaded and one.path == path.parent for one in users):
         return "this settings file would apply to two clusters; give each cluster its own folder"
     return None

@@ -31,7 +31,7 @@ _COMPANION_KINDS = {
     *("HorizontalPodAutoscaler", "PersistentVolumeClaim", "PersistentVolume", "StorageClass"),
 }
 _OBJECT_NAME = re.compile(r"""(?:[nN]ame|\bapp|/instance|\bcomponent): *["']?([\w.-]++)""")
-_MOUNTED = re.compile(r"""([^\s"',:\[]++):/|\b(?:source|file|env_file): ["']?([^\s"',]++)""")
+_MOUNTED = re.compile(r"""([^\s"',:\[]++):/|\b(?:source|file): ["']?([^\s"',]++)""")
 PATH = re.compile(r"(?<=build: )[\w.-]++|(?<=context: )[\w.-]++|[\w-]*+[./][\w./-]*+")
 
 
