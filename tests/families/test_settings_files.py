@@ -197,3 +197,5 @@ def test_convert_keeps_a_required_property(load, tmp_path):
     converted.write_text(loaded.family.convert(loaded), encoding="utf-8")
     [claim] = Selection.of(quorate.load(converted)).required_claims()
     assert claim.name == "survives-crash(2)"
+    # The settings file beside it belongs to the export.
+    assert "unused-supplement" not in {note.id for note in quorate.load(converted).notes}

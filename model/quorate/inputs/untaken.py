@@ -3,10 +3,16 @@
 import glob
 import os
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import islice
+from itertools import chain, islice
 from pathlib import Path
 
-from quorate.checker.candidates import has_cluster_word, is_pipeline, is_private, is_unrelated_name
+from quorate.checker.candidates import (
+    has_cluster_word,
+    is_document,
+    is_pipeline,
+    is_private,
+    is_unrelated_name,
+)
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.settings_files import (
     SUFFIXES,
@@ -107,13 +113,21 @@ def settings_beside(named: Found) -> list[Gap]:
     if not (unused := [path for path in settings_near(folder) if path not in named.files_read]):
         return []
     files = [path for path in sorted(folder.glob("[!.]*")) if path not in named.files_read]
-    of_others = {f"{path.stem}{suffix}" for path in files for suffix in SUFFIXES}
+    stems = {path.stem for path in files if not is_document(path)}
+    of_others = {f"{stem}{suffix}" for stem in stems for suffix in SUFFIXES}
     unused = [path for path in unused if path.name not in of_others]
-    others = (one for one in found_among(folder, files) if one.stands_alone) if unused else ()
-    # A cluster file may have been converted from the export beside it, with these settings.
-    if any(one.nodes != named.nodes or is_cluster_file(named.path) for one in others):
+    if unused and _has_neighbour(named, folder, files):
         unused = [path for path in unused if path.name.startswith(f"{named.path.stem}.")]
     return [Gap(path, _UNUSED, stops_check=True, acts_on=(named.loaded.source,)) for path in unused]
+
+
+def _has_neighbour(named: Found, folder: Path, files: Sequence[Path]) -> bool:
+    """A cluster file may have been converted from an export beside it, which has the same nodes."""
+    others = found_among(folder, files)
+    if not is_cluster_file(named.path):
+        return any(one.stands_alone and one.nodes != named.nodes for one in others)
+    below = (*found_among(path, sorted(path.glob("[!.]*"))) for path in files if path.is_dir())
+    return any(one.stands_alone for one in chain(others, below))
 
 
 def settings_note(path: Path, cluster: Found) -> Note:
