@@ -21,8 +21,9 @@ from quorate.families.windows.readers.detect import (
     format_of,
 )
 from quorate.families.windows.readers.exports.reading import kinds_in
+from quorate.families.windows.readers.folder import EXPORT_SUFFIXES
 from quorate.files.folder import peek
-from quorate.files.source import LOOKED_AT, shown
+from quorate.files.source import EXPORT, LOOKED_AT, shown
 
 _WINDOWS_FORMATS = frozenset(
     {Format.CLIXML, Format.CONVERTED_XML, Format.VALIDATION_REPORT, Format.CLUSTER_LOG}
@@ -70,7 +71,11 @@ def other_file(path: Path, text: str) -> InputError | None:
 
 
 def other_folder(folder: Path) -> InputError | None:
-    """The error for a folder whose first files show no Windows cluster, like `other_file`."""
+    """The error for a folder whose first files show no Windows cluster, like `other_file`. Returns
+    None also if the folder exceeds the size limit, which its reader reports."""
+    read = (p for p in folder.glob("*") if p.suffix.lower() in EXPORT_SUFFIXES and p.is_file())
+    if sum(path.stat().st_size for path in read) > EXPORT.size:
+        return None
     files = [*filter(os.path.isfile, islice(all_below(folder), _LOOKED_AT_IN_A_FOLDER))]
     if any(_shows_windows(shown(path), peek(path).head) for path in files):
         return None
