@@ -117,6 +117,7 @@ def test_a_settings_file_with_the_name_of_one_of_two_clusters_counts_against_it(
 def test_a_settings_file_beside_a_cluster_file_counts_unless_an_export_has_it(tmp_path, name):
     cluster = add("availability-group.toml", tmp_path / "sql.toml")
     (tmp_path / "sql.md").write_text("The cluster of the shop.\n")
+    add(COROSYNC, tmp_path / "web" / "corosync.conf")
     (tmp_path / name).write_text(TWO_CRASHES)
     [note] = (note for note in api.load(cluster).notes if note.id == "unused-supplement")
     assert note.text.endswith("move its lines into the cluster file")

@@ -127,7 +127,8 @@ def _has_neighbour(named: Found, folder: Path, files: Sequence[Path]) -> bool:
     if not is_cluster_file(named.path):
         return any(one.stands_alone and one.nodes != named.nodes for one in others)
     below = (*found_among(path, sorted(path.glob("[!.]*"))) for path in files if path.is_dir())
-    return any(one.stands_alone for one in chain(others, below))
+    exports = (one for one in below if one.nodes == named.nodes)
+    return any(one.stands_alone for one in chain(others, exports))
 
 
 def settings_note(path: Path, cluster: Found) -> Note:
