@@ -12,6 +12,7 @@ lazy from quorate.analysis.availability import availability as availability
 lazy from quorate.analysis.check import check as check
 lazy from quorate.analysis.compare import compare as compare
 lazy from quorate.analysis.designs import compare_designs as compare_designs
+lazy from quorate.analysis.maintenance import maintenance as maintenance
 lazy from quorate.analysis.recheck import recheck as recheck
 lazy from quorate.analysis.reproduce import reproduce as reproduce
 lazy from quorate.analysis.review import review as review

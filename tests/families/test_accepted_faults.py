@@ -13,6 +13,7 @@ from quorate.checker.deciding.shared_answers import SharedAnswers
 from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultScope
+from quorate.checker.faults import Detail, steps_in
 from quorate.checker.installed import family_named
 from quorate.checker.property_types import fault_kind
 from quorate.checker.query import Query, QueryKind
@@ -23,7 +24,6 @@ from quorate.errors import Place
 from quorate.families.kit.accepted_faults import FaultReader
 from quorate.families.kit.cluster import Accepted
 from quorate.families.windows.readers.acceptances import read_fault
-from quorate.report.text.what_if import FinalStep
 from tests.families.test_check_and_what_if_agree import GENERATORS, LEADER, scenarios, violates
 from tests.sweeping import TIMES, more
 
@@ -88,7 +88,12 @@ def test_a_part_is_refuted_exactly_if_what_if_finds_an_outage(tmp_path, kind, se
     shared, compared = SharedAnswers(family), 0
     for name, steps in steps_by_property(family, config).items():
         answers = [
-            (fault, family.what_if(Loaded(family, start, ""), [FinalStep(str(fault))], now=False))
+            (
+                fault,
+                family.what_if(
+                    Loaded(family, start, ""), steps_in([str(fault)]), detail=Detail.OUTCOMES
+                ),
+            )
             for fault in (parsed(family, config, name, step) for step in steps)
             for start in starts
         ]
@@ -174,7 +179,7 @@ def test_each_kind_of_fault_can_be_written_chosen_and_excluded(kind, example):
         fault = fault_in(claim, trace)
         if "reset" not in claim.name:  # Their cover may be reached by either kind of fault.
             assert parsed(family, config, claim.name, str(fault)) == fault
-        assert family.what_if(loaded, [str(fault)], now=False)
+        assert family.what_if(loaded, steps_in([str(fault)]))
         alone = cover_of(restricted(claim, FaultScope((fault,))))
         assert fault_in(claim, alone.trace) == fault
         assert Replayed(alone.trace_line(), Families()).scenario.fault_scope.faults == (fault,)

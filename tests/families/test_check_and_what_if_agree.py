@@ -14,9 +14,9 @@ import pytest
 import quorate
 from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail, steps_in
 from quorate.checker.installed import family_named
 from quorate.checker.selection import Selection
-from quorate.report.text.what_if import FinalStep
 from tests.families.corosync import clusters
 from tests.families.proxmox import configs
 from tests.oracles import databases
@@ -154,7 +154,7 @@ def test_a_property_is_refuted_exactly_if_some_outcome_violates_it(tmp_path, kin
         if name not in paired or not result.verdict.startswith(("proved", "refuted")):
             continue
         answers = [
-            family.what_if(Loaded(family, start, ""), [*map(FinalStep, steps)], now=False)
+            family.what_if(Loaded(family, start, ""), steps_in(steps), detail=Detail.OUTCOMES)
             for start in starts
             for steps in paired[name]
         ]
@@ -183,7 +183,7 @@ def thaw_violates(family, config):
     return any(
         outcome.violations
         for steps in scenarios(family.cluster_of(config).names)[AFTER_FREEZE]
-        for outcome in family.what_if(Loaded(family, config, ""), steps, now=False).outcomes
+        for outcome in family.what_if(Loaded(family, config, ""), steps_in(steps)).outcomes
     )
 
 

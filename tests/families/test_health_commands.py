@@ -6,6 +6,7 @@ import re
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.families.kit.health.forms import FORMS
 from quorate.families.kit.health.recognition import form_of_command
 from quorate.inputs.present_state import snapshot_of, with_state
@@ -144,8 +145,8 @@ def test_sick_storage_is_named_even_without_guests(tmp_path, text, note_id):
 
 def test_what_if_does_not_start_from_a_fault_that_it_cannot_simulate(tmp_path):
     loaded = load(tmp_path, "corosync", links=LINKS_3_1.replace("\tconn", "\tdisconn"))
-    assert "links.txt" in loaded.family.what_if(loaded, ["crash a"], now=True).reason
-    assert "links.txt" in loaded.family.what_if(loaded, ["crash a"], now=False).course[0]
+    assert "links.txt" in loaded.family.what_if(loaded, steps_in(["crash a"]), now=True).reason
+    assert "links.txt" in loaded.family.what_if(loaded, steps_in(["crash a"])).course[0]
 
 
 @pytest.mark.parametrize("before", ["", f"{PROMPT}pcs status\n{STATUS}"])

@@ -18,6 +18,7 @@ from quorate.analysis.fixes import first_fix
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail, steps_in
 from quorate.checker.installed import family_named
 from quorate.checker.progress import Progress
 from quorate.checker.results import Mark
@@ -30,7 +31,6 @@ from quorate.report.designs import DOWNTIME
 from quorate.report.faults import worst_first
 from quorate.report.html.cluster_map import ClusterMap
 from quorate.report.html.survey import Survey
-from quorate.report.text.what_if import FinalStep
 from tests.families.test_check_and_what_if_agree import GENERATORS
 from tests.families.test_single_points_of_failure import generated
 from tests.families.windows.advice.advising import one_decision_away
@@ -302,7 +302,9 @@ def test_text_json_and_pages_give_the_same_answers(tmp_path_factory, kind, seed)
     for step, impact in revision.impacts.items():
         note(step)
         faults = impact.fault.alone
-        answer = loaded.family.what_if(loaded, [FinalStep(step)], now=False).with_doubts()
+        answer = loaded.family.what_if(
+            loaded, steps_in([step]), detail=Detail.OUTCOMES
+        ).with_doubts()
         outcomes = answer.to_json()["outcomes"]
         text = "\n".join(" ".join(line.split()) for line in answer.lines())
         blocks = re.split(r"(?m)^(?:Outcome \d+ \()?([A-Z ]{2,})\)?: (?!there are \d)", text)

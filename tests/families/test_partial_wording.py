@@ -72,7 +72,7 @@ def test_an_outcome_can_depend_on_the_initial_roles():
 
 def test_the_start_mentions_no_steps():
     loaded = read_as_one([INCIDENTS / "missing-member"], None)
-    assert loaded.family.what_if(loaded, [], now=False).next_failure.startswith("a crash of")
+    assert loaded.family.what_if(loaded, ()).next_failure.startswith("a crash of")
 
 
 def test_a_comma_may_precede_for_good():

@@ -14,7 +14,7 @@ import quorate
 from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultScope
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.installed import family_named
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Mark
@@ -106,9 +106,9 @@ def narrowed(claim, kind, name, cluster):
     if claim.name == "survives-partition(1)":
         if len(cluster.sites) > 2:
             return None
-        fault = SingleFault.of("partition", *(cluster.nodes_in(s.name) for s in cluster.sites))
+        fault = Step.of("partition", *(cluster.nodes_in(s.name) for s in cluster.sites))
     elif kind in {"node", "site"} and fault_actions(claim):
-        fault = SingleFault.of("crash" if kind == "node" else "lose-site", [name])
+        fault = Step.of("crash" if kind == "node" else "lose-site", [name])
     else:
         return claim
     return restricted(claim, FaultScope((fault,)))

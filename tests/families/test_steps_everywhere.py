@@ -9,6 +9,7 @@ import jsonschema
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.errors import InputError
 from quorate.families.corosync.advice import quorum_edits
 from quorate.families.windows.availability.figures import schema
@@ -58,7 +59,7 @@ def fates(answer, name):
 @pytest.mark.parametrize("path", [THREE, CEPH, DRBD, SQL], ids=lambda path: path.stem)
 def test_a_family_answers_for_the_healthy_cluster(path):
     loaded = quorate.load(path)
-    (outcome,) = loaded.family.what_if(loaded, [], now=False).outcomes
+    (outcome,) = loaded.family.what_if(loaded, ()).outcomes
     assert len(outcome.running) == 1
     assert all(service.runs for service in outcome.services)
 
@@ -291,7 +292,7 @@ def test_random_steps_get_an_answer_or_a_sentence(file, path):
     steps += ["heal", "lose-link Fibre", "repair-link Fibre", "lose-site East", "fail nfs"]
     for _ in range(80):
         try:
-            answer = loaded.family.what_if(loaded, rng.choices(steps, k=3), now=False)
+            answer = loaded.family.what_if(loaded, steps_in(rng.choices(steps, k=3)))
         except InputError:
             continue
         assert answer.reason or (answer.outcomes[0].picture() and [*answer.lines()])

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from types import SimpleNamespace
 
 from quorate.checker.family import Loaded
+from quorate.checker.faults import steps_in
 from quorate.checker.installed import family_named
 from quorate.families.etcd.config import EtcdMember
 from quorate.families.kit.cluster import Host
@@ -100,7 +101,7 @@ def drawn_case(name, draw):
     family, config = family_named(name), {"patroni": patroni, "sentinel": sentinel}[name](draw)
     steps, allowed = steps_for(config, draw), []
     for count in range(len(steps) + 1):
-        answer = family.what_if(Loaded(family, config, "random"), steps[:count], now=False)
+        answer = family.what_if(Loaded(family, config, "random"), steps_in(steps[:count]))
         allowed.append({frozenset().union(*outcome.running) for outcome in answer.outcomes})
     return Case(family, config, steps, allowed)
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from quorate.analysis.changes.revision import Revision
 from quorate.analysis.check import Show, ignore
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.layout import Layout
 from quorate.checker.parallel.run import Limits
 from quorate.checker.progress import Progress
@@ -86,7 +86,7 @@ def _columns(names: Sequence[str], revisions: Sequence[Revision]) -> Iterator[De
     rows = max(([*filter(None, _sites(layout))] for layout in layouts), key=len)
     for name, revision in zip(names, revisions, strict=True):
         pairing = _site_rows(revision.layout, rows)
-        site_rows = {site: SingleFault.of("lose-site", [row]) for row, site in pairing.items()}
+        site_rows = {site: Step.of("lose-site", [row]) for row, site in pairing.items()}
         sites = {*revision.layout.sites, *(node.site for node in revision.layout.nodes)}
         is_in_one_place = None in site_rows or (site_rows and len(sites) == 1)
         loss = revision.loss_of_only_site() if is_in_one_place else None

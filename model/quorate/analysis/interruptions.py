@@ -1,13 +1,13 @@
 """Answers `what-if` for a fault that is repaired after a time, such as "isolate A for 25s"."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import product
 from typing import Any
 
 from quorate.checker.family import Loaded
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step, Steps
 from quorate.checker.interruptions import Interruption, Reaction, Tolerance, Trigger
 from quorate.checker.layout import Mappable
 from quorate.checker.objectives import tolerance_of
@@ -32,21 +32,21 @@ _REPAIRS = {
 class TimedSteps:
     """The user's `steps`, of which the one at `index` is a `fault` with a duration."""
 
-    steps: Sequence[str]
+    steps: Steps
     index: int
-    fault: SingleFault
-    interruption: Interruption
-    """The fault's step without its duration, for the family to read."""
+    fault: Step
+    """The step with its `seconds`, but spelled without them for the family to read."""
+    kind: str
 
-    @property
-    def repair(self) -> str:
-        return _REPAIRS[self.interruption.kind].format(word_and_rest(self.interruption.step)[1])
+    def on_targets(self, template: str) -> Step:
+        """Return another step for the names in the fault, as the user wrote them."""
+        return Step.from_text(template.format(word_and_rest(self.fault.text)[1]))
 
 
-def timed_steps(steps: Sequence[str]) -> TimedSteps | None:
+def timed_steps(steps: Steps) -> TimedSteps | None:
     """Find the step with a duration, if there is one. Raises `InputError` if that is invalid."""
     timed = None
-    for index, text in enumerate(map(str.strip, steps)):
+    for index, text in enumerate(step.text for step in steps):
         match, kind = duration_in(text), _kind(text)
         if not (match and kind and (kind in _REPAIRS or has_time(text))):
             continue
@@ -62,10 +62,9 @@ def timed_steps(steps: Sequence[str]) -> TimedSteps | None:
             seconds = takeover_seconds(match[1], Place(""))
         except InputError:
             raise InputError(f'{where}: write the duration as "for 25s" or "for 2min"') from None
-        step = text[: match.start()]
-        fault = SingleFault.from_text(f"{kind} {word_and_rest(step)[1]}")
-        timed = TimedSteps(steps, index, replace(fault, seconds=seconds), Interruption(kind, step))
-        if timed.repair == "heal" and _has_network_fault(steps[:index]):
+        fault = replace(Step.from_text(text[: match.start()]), seconds=seconds)
+        timed = TimedSteps(steps, index, fault, kind)
+        if _REPAIRS[kind] == "heal" and _has_network_fault(steps[:index]):
             raise InputError(
                 f"{where}: the repair would also end the earlier network fault; write heal before "
                 "this step, or leave out the duration"
@@ -80,20 +79,21 @@ def _kind(step: str) -> str:
         return ""
 
 
-def _has_network_fault(steps: Sequence[str]) -> bool:
-    kinds = [kind for kind in map(_kind, steps) if kind in {*_REPAIRS, "heal"} - {"freeze"}]
+def _has_network_fault(steps: Steps) -> bool:
+    of_network = {*_REPAIRS, "heal"} - {"freeze"}
+    kinds = [kind for step in steps if (kind := _kind(step.text)) in of_network]
     return bool(kinds) and kinds[-1] != "heal"
 
 
 def timed_answer(
-    loaded: Loaded[Any], timed: TimedSteps, ask: Callable[[Sequence[str]], WhatIf], *, now: bool
+    loaded: Loaded[Any], timed: TimedSteps, ask: Callable[[Steps], WhatIf], *, now: bool
 ) -> WhatIf:
     """Combine the answers without the fault and with its repair, as far as the timers allow each.
 
     `ask` answers for steps without a duration.
     """
     earlier, later = timed.steps[: timed.index], timed.steps[timed.index + 1 :]
-    during = ask([*earlier, timed.interruption.step])
+    during = ask((*earlier, timed.fault))
     tolerance = (
         Tolerance(unknown=during.reason) if during.reason else _tolerance(loaded, timed, now=now)
     )
@@ -103,7 +103,7 @@ def timed_answer(
         return unknown
     answers, outcomes = [], list[WhatIfOutcome]()
     if mild := [*_mild_courses(fault)]:
-        answers.append(ask([*earlier, *later]))
+        answers.append(ask(earlier + later))
         for course, outcome in product(mild, answers[-1].outcomes):
             is_paused = fault.pause and tolerance.grace and course == tolerance.grace.what
             outcomes.append(_retold(_interrupted(outcome) if is_paused else outcome, course))
@@ -111,12 +111,11 @@ def timed_answer(
     outlasted = tolerance.outlasted(fault.seconds)
     can_fail_over = any(later or not one.outcome for one in outlasted)
     if outlasted and all(one.resets for one in outlasted):
-        answers.append(
-            ask([*earlier, f"crash {word_and_rest(timed.interruption.step)[1]}", *later])
-        )
+        answers.append(ask((*earlier, timed.on_targets("crash {}"), *later)))
         outcomes += (_retold(one, _RESET) for one in answers[-1].outcomes)
     elif can_fail_over and not tolerance.consolation(fault.seconds):
-        answers.append(ask([*earlier, timed.interruption.step, timed.repair, *later]))
+        repair = timed.on_targets(_REPAIRS[timed.kind])
+        answers.append(ask((*earlier, timed.fault, repair, *later)))
         reactions = (_interrupted(one) if fault.pause else one for one in answers[-1].outcomes)
         course = _PAUSE if fault.pause else _REACTS if mild else ""
         outcomes += (_retold(one, course) for one in reactions)
@@ -137,7 +136,7 @@ def timed_answer(
 def _tolerance(loaded: Loaded[Any], timed: TimedSteps, *, now: bool) -> Tolerance:
     """Ask the family, whose formulas assume that the cluster was healthy."""
     family = loaded.family
-    tolerance = tolerance_of(loaded, timed.interruption)
+    tolerance = tolerance_of(loaded, Interruption(timed.kind, timed.fault.text))
     if not (timed.index or now):
         return tolerance
     triggers, grace = tolerance.triggers, tolerance.grace

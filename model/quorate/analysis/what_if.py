@@ -7,6 +7,7 @@ from itertools import count, takewhile
 from pathlib import Path
 
 from quorate.analysis.interruptions import timed_answer, timed_steps
+from quorate.checker.faults import Steps, steps_in
 from quorate.drawing.layout import svg
 from quorate.errors import InputError
 from quorate.families.kit.family import ClusterFamily
@@ -14,6 +15,7 @@ from quorate.files.outputs import DOT, SVG
 from quorate.files.writing import refuse_unwritable_file, remove
 from quorate.inputs.loading import read_cluster
 from quorate.inputs.paths import AnyPath
+from quorate.inputs.untaken import without_stray_requirements
 from quorate.report.faults import isolation_in, worst_first
 from quorate.report.files.diagram import DiagramFile, diagram_file
 from quorate.report.files.labels import always
@@ -46,16 +48,16 @@ def what_if(
         refuse_unwritable_file(Path(output, "outcome-1.dot"), DOT)
     more = [*takewhile(os.path.isfile, texts)]
     with diagram_file(diagram) as file:
-        answer = _answer([path, *more], texts[len(more) :], supplement, now=now)
+        answer = _answer([path, *more], steps_in(texts[len(more) :]), supplement, now=now)
     if file:
         answer = replace(answer, diagram=_draw_worst(answer, file))
     return answer if output is None else _with_pictures(answer, Path(output))
 
 
 def _answer(
-    paths: Sequence[AnyPath], steps: Sequence[str], supplement: AnyPath | None, *, now: bool
+    paths: Sequence[AnyPath], steps: Steps, supplement: AnyPath | None, *, now: bool
 ) -> WhatIf:
-    loaded = read_cluster(paths, supplement, "what-if")
+    loaded = without_stray_requirements(read_cluster(paths, supplement, "what-if"))
     if not isinstance(loaded.family, Simulator):
         reason = f"what-if is not supported for {loaded.family.name}; use quorate check"
         raise InputError(reason, loaded.source)
@@ -64,8 +66,8 @@ def _answer(
         raise InputError(f'name a step, such as "crash {written(first)}"')
     simulator = loaded.family
 
-    def ask(texts: Sequence[str]) -> WhatIf:
-        return simulator.what_if(loaded, texts, now=now).with_doubts(now=now)
+    def ask(asked: Steps) -> WhatIf:
+        return simulator.what_if(loaded, asked, now=now).with_doubts(now=now)
 
     # A name may contain " for ", so the steps are first read as having no duration.
     try:

@@ -9,7 +9,7 @@ from quorate.checker.claim import Acceptance
 from quorate.checker.deciding.completion import complete_results
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultScope
-from quorate.checker.faults import SingleFault, quoted
+from quorate.checker.faults import Step, quoted
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query, QueryKind
@@ -27,7 +27,7 @@ class _OtherFaults:
     """Asks whether claims, given by title, have a counterexample without the `excluded` faults."""
 
     selection: Selection
-    excluded: Mapping[str, tuple[SingleFault, ...]]
+    excluded: Mapping[str, tuple[Step, ...]]
 
     def queries(self) -> Sequence[Query]:
         return [

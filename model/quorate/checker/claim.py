@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
 from quorate.checker.fault_scope import FaultScope, scope_of
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.model import Causes, Context, Mutant, Scenario, Subject
 from quorate.errors import Place
 from quorate.naming import digest, slug
@@ -119,14 +119,14 @@ class ClaimKind:
     is_generic: bool = field(default=False, compare=False)
     """Whether the result is the same for every subject of this kind, so `check` skips it by
     default."""
-    first_fault: SingleFault | None = field(default=None, compare=False)
+    first_fault: Step | None = field(default=None, compare=False)
     """The fault that a survival claim starts with, if its type does not say it all.
 
     Examples are the loss of a particular link, and the first of several kinds of fault in order.
     """
     is_milder_than_step: bool = field(default=False, compare=False)
-    """Whether the claim's fault breaks less than its `what-if` step, as when one of two links
-    fails. The outcomes of that step then say nothing about the claim."""
+    """Whether the outcomes of the claim's `what-if` step say nothing about it, as when only one of
+    two links fails, or if the claim takes quorum for granted."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -249,7 +249,7 @@ class Claim(ClaimKind, ClaimWording, ClaimSearch, ClaimDependencies, ClaimExplan
         return scope_of(self.scenario)
 
     @property
-    def fault(self) -> SingleFault | None:
+    def fault(self) -> Step | None:
         """The accepted fault, if the claim is restricted to that alone."""
         scope = self.fault_scope
         return scope.faults[0] if scope and not scope.excludes else None
@@ -331,7 +331,7 @@ class Acceptance:
     reason: str
     place: Place
     note: str = ""
-    fault: SingleFault | None = None
+    fault: Step | None = None
     lines: tuple[str, ...] = ()
 
     def is_about(self, claim: Claim) -> bool:

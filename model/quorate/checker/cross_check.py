@@ -14,7 +14,7 @@ from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultScope
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.property_types import Promised, PropertyTypes, type_of
 from quorate.checker.query import ProofFound
 from quorate.checker.results import MODEL, Result
@@ -30,7 +30,7 @@ class Survival:
     """A claim that `promises` something after the `fault`."""
 
     claim: Claim
-    fault: SingleFault
+    fault: Step
     promises: Promised
 
     def covers(self, outcome: Takeover) -> bool:
@@ -83,9 +83,9 @@ def survival_of(claim: Claim, types: PropertyTypes | None) -> Survival | None:
     declared = type_of(claim.name, types)
     if not (declared and declared.promises) or claim.is_milder_than_step:
         return None
-    fault = claim.first_fault or SingleFault(declared.fault or "")
+    fault = claim.first_fault or Step(declared.fault or "")
     # A shutdown is a planned stop that the cluster cannot refuse.
-    fault = SingleFault("shutdown") if fault.kind == "stop" else fault
+    fault = Step("shutdown") if fault.kind == "stop" else fault
     return Survival(claim, fault, declared.promises) if fault.kind else None
 
 
@@ -160,7 +160,7 @@ def objections(
                 yield outcome, harm
 
 
-def _is_in_scope(fault: SingleFault, scope: FaultScope) -> bool:
+def _is_in_scope(fault: Step, scope: FaultScope) -> bool:
     """Compare only the targets, because the loss of an open zone is accepted as a crash."""
     return any(accepted.targets == fault.targets for accepted in scope.faults) != scope.excludes
 

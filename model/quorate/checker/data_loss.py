@@ -1,7 +1,7 @@
 """What a fault does to a service's data."""
 
 import enum
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -53,6 +53,16 @@ class DataAnswer:
 
     def to_json(self) -> dict[str, Any]:
         return {"loss": self.loss.value, "why": self.why or None}
+
+
+def in_the_end(after_steps: Sequence[Mapping[str, DataAnswer]]) -> dict[str, DataAnswer]:
+    """Return the answers after the last step. Writes that an earlier failover lost stay lost."""
+    answers = dict(after_steps[-1])
+    for earlier in after_steps[:-1]:
+        for name in answers.keys() & earlier.keys():
+            if earlier[name].loss is DataLoss.RECENT_WRITES:
+                answers[name] = DataAnswer.worst([answers[name], earlier[name]])
+    return answers
 
 
 def in_words(answers: Mapping[str, DataAnswer]) -> Iterator[tuple[str, str]]:

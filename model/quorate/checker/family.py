@@ -14,6 +14,7 @@ from quorate.checker.interruptions import NO_TRIGGERS, Interruption, Tolerance
 from quorate.checker.model import Mutant, Scenario, Subject
 from quorate.checker.note_types import RENAMED_NOTES, Doubt, NoteType, doubts_of
 from quorate.checker.notes import Note, NoteKind, unread_note
+from quorate.checker.procedure import Procedure
 from quorate.checker.property_types import PropertyTypes
 from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
 from quorate.checker.snapshot import Snapshot
@@ -527,6 +528,10 @@ class TakeoverSource[C: Subject](Protocol):
         Every `check` asks for the latter, so they have to be quick.
         """
         return ()
+
+    def procedure(self, config: C) -> Procedure:
+        """Return how a node is drained for maintenance, and what to wait for after its return."""
+        return Procedure()
 
     def tolerance(self, config: C, interruption: Interruption) -> Tolerance:
         """Return the timers that react to an interruption in a healthy cluster."""

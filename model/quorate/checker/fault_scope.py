@@ -8,9 +8,18 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
-from quorate.checker.faults import TWO_SIDED, Names, SingleFault, quoted
+from quorate.checker.faults import TWO_SIDED, Names, Step, quoted
 from quorate.checker.property_types import PropertyTypes
-from quorate.system import Action, Bits, Enumeration, Formula, Single, Step, System, Variable
+from quorate.system import (
+    Action,
+    Bits,
+    Enumeration,
+    Formula,
+    Single,
+    Step as TraceStep,
+    System,
+    Variable,
+)
 from quorate.system.connectives import And, Not, Or
 
 type _Arguments = tuple[tuple[str, frozenset[str]], ...]
@@ -34,7 +43,7 @@ class FaultAction:
     when: Mapping[str, str] = field(default_factory=dict)
     members: Mapping[str, Iterable[str]] | None = None
 
-    def arguments(self, fault: SingleFault) -> Iterator[_Arguments]:
+    def arguments(self, fault: Step) -> Iterator[_Arguments]:
         """Yield each choice of inputs with which the action injects this fault."""
         given, chosen = fault.targets[: len(self.given)], fault.targets[len(self.given) :]
         if fault.kind != self.kind or given != tuple((name,) for name in self.given):
@@ -50,7 +59,7 @@ class FaultAction:
             return frozenset(names)
         return frozenset(member for name in names for member in self.members.get(name, ()))
 
-    def fault_in(self, step: Step, system: System) -> SingleFault | None:
+    def fault_in(self, step: TraceStep, system: System) -> Step | None:
         """Return the fault that a step injects, or None if it is another kind of step."""
         if step.action != self.action:
             return None
@@ -65,7 +74,7 @@ class FaultAction:
         if self.members is not None:
             known = self.members.items()
             targets = [{name for name, own in known if side.intersection(own)} for side in targets]
-        return SingleFault.of(self.kind, *([name] for name in self.given), *targets)
+        return Step.of(self.kind, *([name] for name in self.given), *targets)
 
 
 def _names(variable: Variable) -> Names:
@@ -91,7 +100,7 @@ def _is_chosen(action: Action, arguments: _Arguments) -> Formula:
 class FaultScope:
     """Allows only the `faults` or, if it `excludes` them, only the others."""
 
-    faults: tuple[SingleFault, ...]
+    faults: tuple[Step, ...]
     excludes: bool = False
 
     @property
@@ -99,7 +108,7 @@ class FaultScope:
         """The restriction, as a clause that follows "if"."""
         return f"the fault is {'not ' if self.excludes else ''}{quoted(self.faults, 'or')}"
 
-    def allows(self, fault: SingleFault) -> bool:
+    def allows(self, fault: Step) -> bool:
         return (fault in self.faults) != self.excludes
 
     def choices(self, actions: Sequence[FaultAction]) -> tuple[tuple[str, _Arguments], ...]:
@@ -132,7 +141,7 @@ class FaultScope:
     def from_json(cls, data: Mapping[str, Any]) -> Self:
         """The inverse of `to_json`. Raises `KeyError`, `TypeError` or `ValueError` for bad data."""
         faults = tuple(
-            SingleFault.of(str(kind), *(map(str, names) for names in targets))
+            Step.of(str(kind), *(map(str, names) for names in targets))
             for kind, *targets in data["faults"]
         )
         if not faults or (len(faults) > 1 and not data["excludes"]):
@@ -168,7 +177,7 @@ class Restrictable:
 
 def sites_in(scope: FaultScope | None, sites: Iterable[str]) -> list[str]:
     """Return the sites whose loss the scope allows, for a model without an action for that."""
-    return [s for s in sites if scope is None or scope.allows(SingleFault.of("lose-site", [s]))]
+    return [s for s in sites if scope is None or scope.allows(Step.of("lose-site", [s]))]
 
 
 def scope_of(scenario: object) -> FaultScope | None:

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol, runtime_checkable
 
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.drawing.looks import Look
 from quorate.errors import Place
 from quorate.text import written
@@ -156,7 +156,7 @@ class ClusterState:
     witness: PartState | None = None
     votes: Sequence[VoteCount] = ()
     streams: Sequence[Stream] = ()
-    fault: SingleFault | None = None
+    fault: Step | None = None
     """The fault that leads to this state. It is needed only if the parts do not reveal it."""
 
 

@@ -9,7 +9,7 @@ from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.interruptions import UNCOUNTED, Interruption, Tolerance
 from quorate.checker.property_types import Promised, fault_kind, promise_of, type_of
 from quorate.checker.results import Mark, place_json
@@ -51,9 +51,7 @@ def takeovers_of(loaded: Loaded[Any], *, required_only: bool) -> list[Takeover]:
     takeovers = attempted(lambda: [*loaded.family.takeovers(loaded, required_only=required_only)])
     if not isinstance(takeovers, Failed):
         return takeovers
-    return [
-        Takeover.of_step(SingleFault("crash"), "crash", f"the estimate failed: {takeovers.why}")
-    ]
+    return [Takeover.of_step(Step("crash"), f"the estimate failed: {takeovers.why}")]
 
 
 def tolerance_of(loaded: Loaded[Any], interruption: Interruption) -> Tolerance:
@@ -87,7 +85,7 @@ class Estimate:
         manual = {one.step for one in takeovers} - covered
         for kind in sorted(self._required_kinds() - covered):
             further = [*self.loaded.family.further_takeovers(self.loaded, kind)]
-            unknown = Takeover.of_step(SingleFault.from_text(kind), kind, _NOT_ESTIMATED)
+            unknown = Takeover.of_step(Step.from_text(kind), _NOT_ESTIMATED)
             further = further or [unknown]
             takeovers += (one for one in further if one.step == kind or one.step not in manual)
         return takeovers

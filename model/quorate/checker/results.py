@@ -13,7 +13,7 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.checker.deciding.accept import by_equivalence
 from quorate.checker.explanation import Outline, explanation_of, outline_of
 from quorate.checker.failures import Failed, attempted
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.model import Causes, Context, Explanation
 from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import Effect, Qualifier, qualifiers
@@ -170,7 +170,7 @@ class Result:
     rendered: Rendered | None = None
     has_no_fault: bool = False
     is_whole: bool = False
-    accepted_faults: tuple[SingleFault, ...] = ()
+    accepted_faults: tuple[Step, ...] = ()
     lists_all_faults: bool = False
     disagreement: str = ""
     """How the compiled form of the claim's spec differs from CPython, if it does."""

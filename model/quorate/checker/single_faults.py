@@ -7,7 +7,7 @@ from dataclasses import replace
 from quorate.checker.causes import replay_query
 from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.fault_scope import FaultAction, FaultScope, Restrictable, with_scope
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.property_types import fault_kind
 from quorate.checker.query import Query, QueryKind
 from quorate.errors import EvidenceError
@@ -47,7 +47,7 @@ def divided(claims: Iterable[Claim], acceptances: Sequence[Acceptance]) -> Itera
             yield claim
 
 
-def fault_in(claim: Claim, counterexample: Trace) -> SingleFault | None:
+def fault_in(claim: Claim, counterexample: Trace) -> Step | None:
     """Return the fault in a counterexample, if it has one and the claim is about one fault."""
     for declared in fault_actions(claim):
         if declared.action:
@@ -56,7 +56,7 @@ def fault_in(claim: Claim, counterexample: Trace) -> SingleFault | None:
                 if fault := declared.fault_in(step, system):
                     return fault
             continue
-        fault = SingleFault.of(declared.kind, declared.given)
+        fault = Step.of(declared.kind, declared.given)
         if claim.fault_scope is None or claim.fault_scope.allows(fault):
             with suppress(EvidenceError):
                 part = restricted(claim, FaultScope((fault,)))

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.waits import Wait, duration, stranded
 from quorate.errors import InputError, Place
 
@@ -36,14 +36,13 @@ class Recovery(enum.Enum):
 class Takeover:
     """The worst that one fault does, wherever the services run when it happens.
 
-    `step` is the `fault` as a `what-if` step, and `title` as a clause, such as "HV1 crashes".
+    `title` is the `fault` as a clause, such as "HV1 crashes".
     `outages` has the services that may stay down until an operator acts, with "" for the whole
     cluster, and `wait` is about the others. `losses` has an answer for each service with data, or
     one under "" for all. `conditions` are facts that these answers rest on, as clauses after "if".
     """
 
-    kind: str
-    step: str
+    fault: Step
     title: str
     recovery: Recovery
     wait: Wait
@@ -52,20 +51,17 @@ class Takeover:
     conditions: tuple[str, ...] = ()
     is_split_brain: bool = False
     """Whether the cluster is among the `outages` only because several partitions may run."""
-    fault: SingleFault = field(kw_only=True)
 
     @classmethod
-    def of(
-        cls, fault: SingleFault, step: str, title: str, recovery: Recovery, wait: Wait
-    ) -> Takeover:
-        return cls(fault.kind, step, title, recovery, wait, fault=fault)
-
-    @classmethod
-    def of_step(cls, fault: SingleFault, step: str, why_unknown: str = "") -> Takeover:
+    def of_step(cls, fault: Step, why_unknown: str = "") -> Takeover:
         """Describe a required fault that has no title, and whose answers are not known yet."""
-        title, wait = f'"{step}" happens', Wait(unknown=why_unknown)
+        title, wait = f'"{fault.text}" happens', Wait(unknown=why_unknown)
         losses = {"": DataAnswer(DataLoss.UNKNOWN, why_unknown)}
-        return cls(fault.kind, step, title, Recovery.AUTOMATIC, wait, losses=losses, fault=fault)
+        return cls(fault, title, Recovery.AUTOMATIC, wait, losses=losses)
+
+    @property
+    def step(self) -> str:
+        return self.fault.text
 
     @property
     def clause(self) -> str:

@@ -24,6 +24,7 @@ GROUPS = {
     "Clusters": {
         "advise": "Suggest verified fixes for failed checks.",
         "what-if": "Show every possible outcome of a sequence of failures or maintenance steps.",
+        "maintenance": "Show what taking each node out costs, and what could go wrong meanwhile.",
         "review": "Write an HTML page for the design review of a cluster or spec.",
         "availability": "Estimate a cluster's downtime and find its single points of failure.",
         "compare": "Show what a change makes worse or better, or set designs side by side.",
@@ -51,7 +52,7 @@ COMMANDS = {name: summary for group in GROUPS.values() for name, summary in grou
 
 _MODULES = {
     "check_command": ("check",),
-    "cluster_commands": ("advise", "availability", "compare", "convert", "what-if"),
+    "cluster_commands": ("advise", "availability", "compare", "convert", "maintenance", "what-if"),
     "explain_command": ("explain",),
     "page_commands": ("audit", "review"),
     "proof_commands": ("recheck", "verify"),

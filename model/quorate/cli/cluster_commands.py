@@ -10,6 +10,7 @@ from quorate.analysis.advise import advise as advice_for
 from quorate.analysis.availability import availability as estimate_availability
 from quorate.analysis.compare import compare as compare_clusters
 from quorate.analysis.designs import compare_designs
+from quorate.analysis.maintenance import maintenance as plan_maintenance
 from quorate.analysis.what_if import what_if as outcomes_of
 from quorate.checker.parallel.run import Limits
 from quorate.cli.diagrams import diagram_option, print_diagram, suggest_diagram
@@ -164,6 +165,26 @@ def what_if(
         complain(why)
     printer.end(answer.errors)
     raise SystemExit(answer.exit_code)
+
+
+@click.command()
+@files_argument
+@click.option("--now", is_flag=True, help="Start from the cluster state recorded in FILE.")
+@supplement_option
+@with_limits
+@json_option
+@click.option("-v", "--verbose", is_flag=True, help="Add the what-if steps for each node.")
+def maintenance(files: Sequence[Path], *, as_json: bool, verbose: bool, **options: Any) -> None:
+    """Show what taking each node out costs, and what could go wrong meanwhile.
+
+    quorate drains each node and shuts it down, tries every single fault that the cluster otherwise
+    survives, and brings the node back. It also says what to wait for before the next node.
+
+    The exit code is 1 if taking out a node by itself stops a service or loses data, and 3 if that
+    is unknown. Being exposed to a further fault does not change it.
+    """
+    plan = plan_maintenance(*files, **options)
+    finish(json_output(plan.to_json()) if as_json else plan.lines(verbose=verbose), plan.exit_code)
 
 
 @click.command()

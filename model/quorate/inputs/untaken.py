@@ -2,9 +2,12 @@
 
 import glob
 import os
+import tomllib
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import chain, islice
 from pathlib import Path
+from typing import Any
 
 from quorate.checker.candidates import (
     has_cluster_word,
@@ -13,6 +16,7 @@ from quorate.checker.candidates import (
     is_private,
     is_unrelated_name,
 )
+from quorate.checker.family import Loaded
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.settings_files import (
     SUFFIXES,
@@ -23,6 +27,7 @@ from quorate.checker.settings_files import (
     settings_near,
 )
 from quorate.errors import Place
+from quorate.files.folder import peek
 from quorate.inputs.found import Found, is_host
 from quorate.inputs.paths import PROJECT_FILE, common_folder, is_in
 from quorate.report.coverage import Gap
@@ -135,3 +140,16 @@ def settings_note(path: Path, cluster: Found) -> Note:
     why = _NOT_FOR_CLUSTER_FILES if is_cluster_file(cluster.path) else _UNUSED
     text = f"{written(path.name)} is a settings file, but {why}"
     return Note(NoteKind.WARNING, Place.of(path), text, id="unused-supplement")
+
+
+def without_stray_requirements(loaded: Loaded[Any]) -> Loaded[Any]:
+    """Drop the notes about unread settings files that cannot change the outcome of any step."""
+
+    def only_requires(note: Note) -> bool:
+        try:
+            return tomllib.loads(peek(Path(note.place.source)).head).keys() == {"survives"}
+        except tomllib.TOMLDecodeError:
+            return False
+
+    notes = (n for n in loaded.notes if not (n.id == "unused-supplement" and only_requires(n)))
+    return replace(loaded, notes=tuple(notes))

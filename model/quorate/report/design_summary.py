@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.interruptions import Tolerance
 from quorate.checker.results import Mark
 from quorate.checker.takeovers import DATA_LOSS, RIDE_OUT, TAKEOVER
@@ -29,7 +29,7 @@ _DATA = {
 }
 
 
-def differences(names: Sequence[str], rows: Mapping[SingleFault, Row]) -> Iterator[str]:
+def differences(names: Sequence[str], rows: Mapping[Step, Row]) -> Iterator[str]:
     """Describe the first two rows that differ."""
     partitions: list[list[list[str]]] = []
     differing = {fault: row for fault, row in rows.items() if row.differs}
@@ -56,7 +56,7 @@ def differences(names: Sequence[str], rows: Mapping[SingleFault, Row]) -> Iterat
             yield "No fault in the table is known to separate the designs."
 
 
-def as_clause(fault: SingleFault, title: str) -> str:
+def as_clause(fault: Step, title: str) -> str:
     """The title of a failure domain begins with its name, which keeps its case."""
     return title if fault.kind == "risk" else title[0].lower() + title[1:]
 

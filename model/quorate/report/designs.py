@@ -9,7 +9,7 @@ from typing import Any
 
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.family import OnRequest
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.layout import Layout, PlacedCopy
 from quorate.checker.objectives import Estimate
 from quorate.checker.results import Mark
@@ -66,8 +66,8 @@ _TITLES = {
 }
 """These faults share a row, because designs need not have the same nodes and links."""
 
-TWO_CRASHES, UNPLACED_LOSS = SingleFault("two-crashes"), SingleFault("lose-site")
-_CRASH, _STORAGE_LOSS = SingleFault("crash"), SingleFault("lose-storage")
+TWO_CRASHES, UNPLACED_LOSS = Step("two-crashes"), Step("lose-site")
+_CRASH, _STORAGE_LOSS = Step("crash"), Step("lose-storage")
 
 _SITES, _STORAGE, _DOMAINS = "site failures", "storage failures", "failure domains"
 
@@ -97,7 +97,7 @@ class Design:
     """The nodes on which each service may run before any fault."""
     takeovers: Sequence[Takeover] = ()
     estimate: Estimate | None = None
-    site_rows: Mapping[str | None, SingleFault] = field(default_factory=dict)
+    site_rows: Mapping[str | None, Step] = field(default_factory=dict)
     """The row of each site in a table. None is the only site of a design that declares none."""
     only_site: Cell | None = None
     """The effect of losing everything, if the design is in one place and the table has sites."""
@@ -130,21 +130,21 @@ class Design:
             parts["Witness"] = Cell(witness.name.removesuffix(" witness") + where)
         return parts
 
-    def row_of(self, fault: SingleFault) -> SingleFault:
+    def row_of(self, fault: Step) -> Step:
         """Return the fault that stands for this one in a table."""
         if fault.kind in _TITLES:
-            return SingleFault(fault.kind)
+            return Step(fault.kind)
         if fault.kind == "lose-site" and fault.targets:
             return self.site_rows.get(fault.targets[0][0], fault)
         return fault
 
     @cached_property
-    def sites(self) -> dict[SingleFault, str | None]:
+    def sites(self) -> dict[Step, str | None]:
         """The design's own site in each row about the loss of a site."""
-        own = {self.row_of(SingleFault.of("lose-site", [site])): site for site in self.layout.sites}
+        own = {self.row_of(Step.of("lose-site", [site])): site for site in self.layout.sites}
         return own | {row: site for site, row in self.site_rows.items()}
 
-    def title_of(self, row: SingleFault) -> str:
+    def title_of(self, row: Step) -> str:
         """Describe a row's fault in the design's own names."""
         if row in self.sites:
             site = self.sites[row]
@@ -159,15 +159,15 @@ class Design:
         return _TITLES.get(row.kind) or titles[row]
 
     @cached_property
-    def faults(self) -> dict[SingleFault, Cell]:
-        alike: dict[SingleFault, list[Impact]] = {}
+    def faults(self) -> dict[Step, Cell]:
+        alike: dict[Step, list[Impact]] = {}
         for impact in self.impacts:
             alike.setdefault(self.row_of(impact.fault.single), []).append(impact)
         cells = {row: self._worst(impacts) for row, impacts in alike.items()}
         pairs = self.double_crashes
         cells[TWO_CRASHES] = NOT_TRIED if pairs is None else self._worst(pairs)
         for name in self.layout.failure_domains:
-            cells[SingleFault.of("risk", [name])] = self._loss_of(name)
+            cells[Step.of("risk", [name])] = self._loss_of(name)
         if arrays := [one for one in self.takeovers if one.fault.kind == "lose-storage"]:
             cells[_STORAGE_LOSS] = self._loss_of_storage(arrays)
         cells = {row: self._with_answers(row, cell) for row, cell in cells.items()}
@@ -187,7 +187,7 @@ class Design:
         unplaced = [node for node in self.layout.nodes if not node.site]
         return len(unplaced) > 1 or len(unplaced) == len(self.layout.nodes)
 
-    def _with_answers(self, row: SingleFault, cell: Cell) -> Cell:
+    def _with_answers(self, row: Step, cell: Cell) -> Cell:
         takeovers = [one for one in self.takeovers if self.row_of(one.fault) == row]
         # A takeover finds the services wherever they can be, and what-if only where they are now.
         if cell == UP and any(one.outages for one in takeovers):
@@ -400,14 +400,14 @@ class DesignTable:
     exit_code = ALL_AS_EXPECTED
 
     @cached_property
-    def fault_rows(self) -> dict[SingleFault, Row]:
+    def fault_rows(self) -> dict[Step, Row]:
         """The rows about faults, with the most important differences first."""
         faults = {f: None for d in self.designs for f, cell in d.faults.items() if cell != ABSENT}
         rows = sorted(((f, self._row(f)) for f in faults), key=lambda pair: pair[1].title)
         rows.sort(key=lambda pair: pair[1].importance if pair[1].differs else (), reverse=True)
         return dict(rows)
 
-    def _row(self, fault: SingleFault) -> Row:
+    def _row(self, fault: Step) -> Row:
         cells = [design.faults.get(fault, ABSENT) for design in self.designs]
         owners = [design for design in self.designs if fault in design.faults]
         sites = [design.sites.get(fault) for design in owners]

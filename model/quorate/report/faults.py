@@ -9,10 +9,10 @@ from time import process_time
 from typing import Any, Literal
 
 from quorate.checker.family import Loaded
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Detail, Step
 from quorate.checker.layout import Layout, PlacedNode
 from quorate.errors import InputError
-from quorate.report.text.what_if import FinalStep, Simulator, WhatIf, WhatIfOutcome
+from quorate.report.text.what_if import Simulator, WhatIf, WhatIfOutcome
 from quorate.report.topology import connections, hosts_of
 from quorate.text import written
 from quorate.workers.pool import NoResult, map_unordered
@@ -34,7 +34,7 @@ class Fault:
     kind: Literal["node", "site", "link", "connection", "witness"]
     part: str
     action: str
-    single: SingleFault
+    single: Step
     title: str
     takes_down: frozenset[str] = frozenset()
     cuts_off: frozenset[str] = frozenset()
@@ -43,12 +43,10 @@ class Fault:
     """Partial faults have many more outcomes to explore, so the map does not combine them."""
     freezes: frozenset[str] = frozenset()
     undoes: Fault | None = None
-    spelling: str = ""
-    """The step, if it names a site or a machine instead of the nodes in the fault."""
 
     @property
     def step(self) -> str:
-        return self.spelling or str(self.single)
+        return self.single.text
 
     @property
     def target(self) -> str:
@@ -115,7 +113,7 @@ def fate_of(outcome: WhatIfOutcome, faults: Faults) -> Fate:
 def isolation_in(answer: WhatIf) -> Faults:
     """Return the only fault in the user's own steps that affects the fate of an outcome."""
     nodes = frozenset(answer.isolated)
-    return (Fault("node", "", "isolate", SingleFault.of("isolate", nodes), "", cuts_off=nodes),)
+    return (Fault("node", "", "isolate", Step.of("isolate", nodes), "", cuts_off=nodes),)
 
 
 def worst_first(answer: WhatIf, faults: Faults) -> list[int]:
@@ -133,37 +131,36 @@ def single_faults(layout: Layout) -> Iterator[Fault]:
         nodes, called = frozenset(layout.nodes_in(site)), f"Site {written(site)}"
         has_witness = witness is not None and witness.site == site
         if nodes or has_witness:
-            loss, title = SingleFault.of("lose-site", [site]), f"{called} fails"
+            loss, title = Step.of("lose-site", [site]), f"{called} fails"
             yield Fault("site", site, "fail", loss, title, nodes, takes_witness=has_witness)
         # In a split, a name that a node has too would mean the node.
         if 0 < len(nodes) < len(names) and site.casefold() not in map(str.casefold, names):
-            split = SingleFault.of("partition", nodes, {*names} - nodes)
-            step, title = f"split {site}", f"{called} is isolated"
-            yield Fault("site", site, "isolate", split, title, cuts_off=nodes, spelling=step)
+            split = Step.of("partition", nodes, {*names} - nodes).spelled(f"split {site}")
+            yield Fault("site", site, "isolate", split, f"{called} is isolated", cuts_off=nodes)
     # A third site bridges a failed link, which leaves a partial partition.
     is_bridged = sum(bool(layout.nodes_in(site)) for site in layout.sites) > 2
     for link in layout.links:
-        loss, title = SingleFault.of("lose-link", [link]), f"Link {written(link)} fails"
+        loss, title = Step.of("lose-link", [link]), f"Link {written(link)} fails"
         yield Fault("link", link, "fail", loss, title, is_partial=is_bridged)
     if witness is not None:
-        loss, title = SingleFault("lose-witness"), f"The {witness.name} fails"
+        loss, title = Step("lose-witness"), f"The {witness.name} fails"
         yield Fault("witness", "", "fail", loss, title, takes_witness=True)
     for node in layout.nodes:
         yield from _faults_of_node(layout, node)
     if "cut" in layout.partial_faults:
         for name, one, other in connections(layout):
-            cut = SingleFault.of("disconnect", one.names, other.names)
-            step = f"disconnect {one.name} {other.name}"
+            cut = Step.of("disconnect", one.names, other.names)
+            cut = cut.spelled(f"disconnect {one.name} {other.name}")
             title = f"All links between {written(one.name)} and {written(other.name)} fail"
-            yield Fault("connection", name, "fail", cut, title, is_partial=True, spelling=step)
+            yield Fault("connection", name, "fail", cut, title, is_partial=True)
 
 
 def double_crashes(layout: Layout) -> Iterator[Fault]:
     for one, other in combinations(hosts_of(layout), 2):
         both, nodes = f"{one.name},{other.name}", one.names | other.names
         title = f"{written(one.name)} and {written(other.name)} crash"
-        crash = SingleFault.of("crash", nodes)
-        yield Fault("node", both, "fail", crash, title, nodes, spelling=f"crash {both}")
+        crash = Step.of("crash", nodes).spelled(f"crash {both}")
+        yield Fault("node", both, "fail", crash, title, nodes)
 
 
 def _faults_of_node(layout: Layout, node: PlacedNode) -> Iterator[Fault]:
@@ -173,8 +170,8 @@ def _faults_of_node(layout: Layout, node: PlacedNode) -> Iterator[Fault]:
     called = written(host)
 
     def fault(kind: str, action: str, title: str, **effects: Any) -> Fault:
-        single = SingleFault.of(kind, nodes)
-        return Fault("node", name, action, single, title, spelling=f"{kind} {host}", **effects)
+        single = Step.of(kind, nodes).spelled(f"{kind} {host}")
+        return Fault("node", name, action, single, title, **effects)
 
     has_witness = layout.witness is not None and layout.witness.on_node == name
     stopped = {"takes_down": nodes, "takes_witness": has_witness}
@@ -190,7 +187,7 @@ def _faults_of_node(layout: Layout, node: PlacedNode) -> Iterator[Fault]:
         yield fault("stall-disk", "stall disk", f"The disk of {called} stalls", is_partial=True)
     for program, hosts in layout.programs.items():
         if name in hosts and "kill" in layout.partial_faults:
-            kill = SingleFault.of("kill", [program], [name])
+            kill = Step.of("kill", [program], [name])
             title = f"The {program} process on {written(name)} dies"
             yield Fault("node", name, f"kill {program}", kill, title, is_partial=True)
 
@@ -224,16 +221,12 @@ def _timed(loaded: Loaded[Any], faults: Faults) -> tuple[WhatIf | str, float]:
     return _asked(loaded, faults), process_time() - start
 
 
-def steps_of(faults: Faults) -> list[str]:
-    """Return the steps, without the search for a next failure that the map might not show."""
-    return [FinalStep(fault.step) for fault in faults]
-
-
 def _asked(loaded: Loaded[Any], faults: Faults, *, now: bool = False) -> WhatIf | str:
     """Runs in a worker, and drops what the map does not need or the parent already has."""
     assert isinstance(loaded.family, Simulator)
     try:
-        answer = loaded.family.what_if(loaded, steps_of(faults), now=now)
+        steps = tuple(fault.single for fault in faults)
+        answer = loaded.family.what_if(loaded, steps, now=now, detail=Detail.OUTCOMES)
     except InputError as impossible:
         return str(impossible)
     answer = answer.with_doubts(now=now)

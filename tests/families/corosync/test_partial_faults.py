@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.errors import InputError
 from quorate.families.corosync.config import Cluster, Node
 from quorate.families.corosync.family import Corosync
@@ -158,7 +159,7 @@ def test_every_sequence_of_faults_has_an_outcome_or_a_reason(path):
         steps = [f"{chance.choice(['freeze', 'stall-disk', 'kill corosync on'])} {names[0]}"]
         for step in chance.sample([*choices, "heal"], 6):
             with suppress(InputError):
-                answer = loaded.family.what_if(loaded, [*steps, step], now=False)
+                answer = loaded.family.what_if(loaded, steps_in([*steps, step]))
                 assert answer.outcomes or answer.reason, [*steps, step]
                 assert "this change of membership" not in (answer.reason or "")
                 steps += [] if answer.reason else [step]

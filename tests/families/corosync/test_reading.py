@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.corosync.family import Corosync
@@ -315,7 +316,9 @@ def test_what_if_now_starts_without_the_node_that_the_status_lacks(tmp_path, gol
     write(tmp_path, 3)
     (tmp_path / "status.txt").write_text(status((1, 1)), encoding="utf-8")
     loaded = quorate.load(tmp_path)
-    healthy, now = (loaded.family.what_if(loaded, ["crash a"], now=now) for now in (False, True))
+    healthy, now = (
+        loaded.family.what_if(loaded, steps_in(["crash a"]), now=now) for now in (False, True)
+    )
     golden(healthy.course[0])
     golden([a.outcomes[0].summary for a in (healthy, now)])
 

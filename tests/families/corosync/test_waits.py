@@ -2,6 +2,7 @@
 
 import pytest
 
+from quorate.checker.faults import steps_in
 from quorate.checker.objectives import Estimate
 from quorate.checker.results import Mark
 from quorate.checker.waits import Wait
@@ -28,7 +29,7 @@ from tests.families.corosync.waiting import load, unusual
 def test_the_time_to_a_new_membership(tmp_path, text, step, expected):
     loaded = load(tmp_path, {"corosync.conf": text})
     wait = Wait.either(
-        outcome.wait for outcome in loaded.family.what_if(loaded, [step], now=False).outcomes
+        outcome.wait for outcome in loaded.family.what_if(loaded, steps_in([step])).outcomes
     )
     assert (wait.least, wait.most) == (expected or (0, 0))
     assert bool(wait.unknown) == (expected != (0, 0))

@@ -2,9 +2,9 @@
 
 import quorate
 from quorate.checker.data_loss import DataAnswer
+from quorate.checker.faults import Detail, steps_in
 from quorate.checker.waits import Wait
 from quorate.families.kit.family import ClusterFamily
-from quorate.report.text.what_if import FinalStep
 
 
 def load(path, files, settings=""):
@@ -19,7 +19,7 @@ def load(path, files, settings=""):
 
 
 def _outcomes(loaded, step):
-    answer = loaded.family.what_if(loaded, [FinalStep(step)], now=False)
+    answer = loaded.family.what_if(loaded, steps_in([step]), detail=Detail.OUTCOMES)
     assert answer.outcomes, answer.reason
     return answer.outcomes
 

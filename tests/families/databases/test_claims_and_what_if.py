@@ -9,6 +9,7 @@ import pytest
 from quorate import Limits
 from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
+from quorate.checker.faults import steps_in
 from quorate.checker.installed import family_named
 from quorate.checker.selection import Selection
 from tests.oracles import databases
@@ -33,7 +34,7 @@ def test_a_claim_is_refuted_just_if_some_start_and_step_can_stop_the_writes(name
     verdicts = {result.title: result.verdict for result in results}
     for claim, own in steps.items():
         answers = (
-            family.what_if(Loaded(family, c, ""), [s], now=False) for c in starts for s in own
+            family.what_if(Loaded(family, c, ""), steps_in([s])) for c in starts for s in own
         )
         survives = all(outcome.running for answer in answers for outcome in answer.outcomes)
         assert verdicts[claim] == ("proved" if survives else "refuted")

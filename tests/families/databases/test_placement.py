@@ -11,6 +11,7 @@ from benchmarks.pods import etcd_manifest
 from quorate.analysis.fixes import find_advice
 from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded, Snippet
+from quorate.checker.faults import steps_in
 from quorate.checker.parallel.run import Limits
 from quorate.checker.progress import Progress
 from quorate.checker.selection import Selection
@@ -75,7 +76,7 @@ def headline(loaded, name):
 
 
 def what_if(loaded, *steps):
-    return loaded.family.what_if(loaded, steps, now=False)
+    return loaded.family.what_if(loaded, steps_in(steps))
 
 
 def stays_up(loaded, *steps):

@@ -4,6 +4,7 @@ import pytest
 
 import quorate
 from benchmarks.databases import member_list, patroni_files
+from quorate.checker.faults import steps_in
 from tests.families.databases.inputs import (
     SENTINEL,
     added,
@@ -24,7 +25,7 @@ def pair(running="", watchdog="{}", hosts=5):
 
 
 def writers(loaded, *steps):
-    answer = loaded.family.what_if(loaded, steps, now=False)
+    answer = loaded.family.what_if(loaded, steps_in(steps))
     return {",".join(n for side in outcome.running for n in side) for outcome in answer.outcomes}
 
 
@@ -98,7 +99,7 @@ def test_steps_whose_timing_matters_are_not_proved(folder):
 def test_an_election_that_depends_on_a_stale_log_is_unknown(load):
     loaded = load({"member-list.txt": member_list(5)})
     steps = ["cut h1 h2", "crash h5", "cut h3 h4", "crash h1"]
-    assert "missed log entries" in loaded.family.what_if(loaded, steps, now=False).reason
+    assert "missed log entries" in loaded.family.what_if(loaded, steps_in(steps)).reason
 
 
 @pytest.mark.parametrize(("retry", "is_adjusted"), [(10, False), (20, True)])

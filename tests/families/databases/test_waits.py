@@ -6,13 +6,12 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Detail, Step, steps_in
 from quorate.checker.takeovers import Objectives, Recovery, Takeover
 from quorate.checker.waits import Wait
 from quorate.families.etcd.family import Etcd
 from quorate.families.kit.spec_family import SpecFamily
 from quorate.families.kit.takeovers import answered
-from quorate.report.text.what_if import FinalStep
 from tests.families.databases import inputs
 from tests.families.databases.inputs import added, notes, swapped
 from tests.oracles.database_files import ETCD, PATRONI, SENTINEL, changed, without
@@ -42,8 +41,8 @@ def sentinels(*seconds):
 
 
 def what_if(loaded, step):
-    answer = loaded.family.what_if(loaded, [FinalStep(step)], now=False).with_doubts()
-    return answered(Takeover.of(SingleFault("crash"), step, "", Recovery.AUTOMATIC, Wait()), answer)
+    answer = loaded.family.what_if(loaded, steps_in([step]), detail=Detail.OUTCOMES).with_doubts()
+    return answered(Takeover(Step("crash").spelled(step), "", Recovery.AUTOMATIC, Wait()), answer)
 
 
 def takeovers(loaded):

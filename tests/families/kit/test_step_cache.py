@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.families.kit.exploration import graph_of
 from quorate.families.kit.step_cache import StepCache
 from quorate.spec.interpreter import Interpreter
@@ -32,5 +33,5 @@ def test_cached_steps_equal_those_of_the_interpreter(example, steps, monkeypatch
     graph_of.cache_clear()
     monkeypatch.setattr(StepCache, "successors", successors)
     loaded = quorate.load(Path(quorate.__file__).parent / "families" / example)
-    assert loaded.family.what_if(loaded, steps, now=False).outcomes
+    assert loaded.family.what_if(loaded, steps_in(steps)).outcomes
     assert len(compared) > 50

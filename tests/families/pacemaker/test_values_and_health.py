@@ -3,9 +3,9 @@
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY
 from quorate.families.pacemaker.recognition import form_of_text
-from quorate.families.pacemaker.what_if.answer import what_if
 from tests.families.note_cases import SCRIPT
 from tests.families.pacemaker.test_claims import APP, DELAYED, DISK, OTHER, PDU, SPLIT, text
 
@@ -103,7 +103,7 @@ def test_a_status_must_show_health(tmp_path, old, new, note_id):
 def test_an_address_without_a_colocation_may_stay_with_a_failed_service(tmp_path, colocation):
     service = f"{APP} op monitor interval=9", "clone copies app", "primitive ip IPaddr2"
     loaded = load(tmp_path, DELAYED, *service, colocation)
-    outcomes = loaded.family.what_if(loaded, ["fail app"], now=False).outcomes
+    outcomes = loaded.family.what_if(loaded, steps_in(["fail app"])).outcomes
     assert {outcome.is_degraded for outcome in outcomes} == {not colocation}
 
 
@@ -211,4 +211,6 @@ def test_a_priority_settles_a_race_only_if_its_resource_runs(tmp_path, lines, fi
     loaded = load(tmp_path, f"{APP} meta priority=10", PDU, delay, *lines, **files)
     (race,) = (claim for claim in loaded.family.claims(loaded.config) if claim.name == SPLIT)
     assert (BY_PRIORITY in [limit.text for limit in loaded.qualifiers(race)]) == may_tie
-    assert (BY_PRIORITY in what_if(loaded, ["split a b"], now=False).conditions) == may_tie
+    assert (
+        BY_PRIORITY in loaded.family.what_if(loaded, steps_in(["split a b"])).conditions
+    ) == may_tie

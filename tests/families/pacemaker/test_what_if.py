@@ -4,6 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.checker.faults import steps_in
+from quorate.checker.installed import family_named
 from quorate.families.corosync.what_if.steps import read_steps
 from quorate.families.kit.availability import availability
 from quorate.families.kit.cluster import Now, Site
@@ -11,7 +13,6 @@ from quorate.families.kit.steps import Undecided
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.fencing.config import Sbd
 from quorate.families.pacemaker.fencing.simulation import endings
-from quorate.families.pacemaker.what_if.answer import what_if
 from tests.families.pacemaker.test_claims import APP, text
 
 PDU = "primitive pdu stonith:fence_apc params ip=pdu username=u password=p"
@@ -53,7 +54,9 @@ def left(answer):
     ],
 )
 def test_every_order_of_fencing_is_an_outcome(load, nodes, lines, step, expected):
-    assert left(what_if(load(nodes, *lines), [step], now=False)) == expected
+    assert (
+        left(family_named("pacemaker").what_if(load(nodes, *lines), steps_in([step]))) == expected
+    )
 
 
 def after_split(loaded, step):
@@ -69,26 +72,31 @@ def test_a_race_of_three_nodes_can_leave_any_part_of_one_side(load):
 
 
 def test_a_split_of_three_nodes_that_ignore_quorum_is_unknown(load):
-    assert "idle node" in what_if(load("abc", PDU, IGNORE), ["split a b,c"], now=False).reason
+    assert (
+        "idle node"
+        in family_named("pacemaker")
+        .what_if(load("abc", PDU, IGNORE), steps_in(["split a b,c"]))
+        .reason
+    )
 
 
 def test_a_priority_can_outweigh_a_fixed_delay(load):
     lines = (f"{PDU} params pcmk_delay_base=a:5", "primitive db Dummy meta priority=1")
     loaded = load("ab", *lines, "property priority-fencing-delay=30")
-    assert left(what_if(loaded, ["split a b"], now=False)) == ["a/b", "b/a"]
+    assert left(loaded.family.what_if(loaded, steps_in(["split a b"]))) == ["a/b", "b/a"]
 
 
 def test_a_device_that_may_switch_another_machine_leaves_a_crash_unknown(load):
     loaded = load("abc", f"{PDU} params plug=c")
-    assert "wrong machine" in what_if(loaded, ["crash a"], now=False).reason
-    assert left(what_if(loaded, ["shutdown a"], now=False)) == ["bc/"]
+    assert "wrong machine" in loaded.family.what_if(loaded, steps_in(["crash a"])).reason
+    assert left(loaded.family.what_if(loaded, steps_in(["shutdown a"]))) == ["bc/"]
 
 
 @pytest.mark.slow
 def test_32_nodes_are_followed_unless_many_can_fence_each_other(load):
     names = [f"n{number}" for number in range(32)]
     step = f"split {','.join(names[:15])} {','.join(names[15:])}"
-    (outcome,) = what_if(load(names, PDU), [step], now=False).outcomes
+    (outcome,) = family_named("pacemaker").what_if(load(names, PDU), steps_in([step])).outcomes
     assert outcome.data["fenced"] == sorted(names[:15])
     with pytest.raises(Undecided, match="fence races for at most 6 nodes"):
         after_split(load(names, PDU, IGNORE), step)
@@ -101,11 +109,13 @@ def test_32_nodes_are_followed_unless_many_can_fence_each_other(load):
 def test_now_starts_with_the_nodes_of_the_status_down(load, down, steps, expected):
     loaded = load("abc", PDU)
     config = replace(loaded.config, corosync=replace(loaded.config.corosync, now=Now(down)))
-    assert left(what_if(replace(loaded, config=config), steps, now=True)) == [expected]
+    assert left(
+        family_named("pacemaker").what_if(replace(loaded, config=config), steps_in(steps), now=True)
+    ) == [expected]
 
 
 def fates(loaded, *steps):
-    answer = what_if(loaded, steps, now=False)
+    answer = loaded.family.what_if(loaded, steps_in(steps))
     (outcome,) = answer.outcomes
     return {service.name: service for service in outcome.services}
 
@@ -201,10 +211,12 @@ def in_sites(loaded):
     ],
 )
 def test_a_fence_device_may_share_the_fate_of_its_site(load, steps, fate):
-    answer = what_if(in_sites(load("abc", *BOARDS)), steps, now=False)
+    answer = family_named("pacemaker").what_if(in_sites(load("abc", *BOARDS)), steps_in(steps))
     assert f"needs fc, which may be {fate} with the site S" in answer.reason
     disk = "primitive disk stonith:fence_sbd"
-    assert left(what_if(in_sites(load("abc", *BOARDS, disk)), steps, now=False)) == ["ab/c"]
+    assert left(
+        family_named("pacemaker").what_if(in_sites(load("abc", *BOARDS, disk)), steps_in(steps))
+    ) == ["ab/c"]
 
 
 @pytest.mark.slow
@@ -213,7 +225,9 @@ def test_a_fence_device_may_share_the_fate_of_its_site(load, steps, fate):
     [("crash c", "ab/c"), ("isolate c", "ab/c"), ("split a", "bc/a"), ("lose-site N", "/")],
 )
 def test_other_faults_need_no_device_in_a_lost_site(load, step, expected):
-    assert left(what_if(in_sites(load("abc", *BOARDS)), [step], now=False)) == [expected]
+    assert left(
+        family_named("pacemaker").what_if(in_sites(load("abc", *BOARDS)), steps_in([step]))
+    ) == [expected]
 
 
 @pytest.mark.slow
@@ -225,7 +239,7 @@ def test_availability_tells_a_lost_site_from_the_crash_of_its_nodes(load):
 
 
 def app_runs(loaded, *steps):
-    answer = what_if(loaded, steps, now=False)
+    answer = loaded.family.what_if(loaded, steps_in(steps))
     return {s.runs for outcome in answer.outcomes for s in outcome.services if s.name == "app"}
 
 
@@ -235,7 +249,7 @@ def app_runs(loaded, *steps):
 def test_a_shutdown_lock_leaves_planned_stops_unknown(load, step, value):
     assert app_runs(load("abc", PDU, "property shutdown-lock=false"), step) == {True}
     locked = load("abc", PDU, f"property shutdown-lock={value}")
-    assert "shutdown-lock" in what_if(locked, [step], now=False).reason
+    assert "shutdown-lock" in family_named("pacemaker").what_if(locked, steps_in([step])).reason
     assert app_runs(locked, "crash a") == app_runs(locked, "standby a", step) == {True}
 
 
@@ -243,13 +257,15 @@ def test_a_node_that_is_down_now_may_hold_a_shutdown_lock(load):
     loaded = load("abc", PDU, "property shutdown-lock=true")
     corosync = replace(loaded.config.corosync, now=Now(down=("a",)))
     loaded = replace(loaded, config=replace(loaded.config, corosync=corosync))
-    assert "shutdown-lock" in what_if(loaded, [], now=True).reason
+    assert "shutdown-lock" in loaded.family.what_if(loaded, (), now=True).reason
 
 
 @pytest.mark.slow
 def test_only_a_monitor_notices_a_failure(load):
     for monitor, runs in (("op monitor interval=10", True), ("", False)):
-        answer = what_if(load("abc", PDU, f"primitive db Dummy {monitor}"), ["fail db"], now=False)
+        answer = family_named("pacemaker").what_if(
+            load("abc", PDU, f"primitive db Dummy {monitor}"), steps_in(["fail db"])
+        )
         assert {s.runs for o in answer.outcomes for s in o.services if s.name == "db"} == {runs}
 
 
@@ -259,7 +275,7 @@ NOT_FOR_C = f"{PDU} params pcmk_host_list=a,b"
 @pytest.mark.slow
 def test_a_shutdown_that_nobody_hears_leaves_a_node_unclean(load):
     loaded = load("abc", NOT_FOR_C)
-    (outcome,) = what_if(loaded, ["isolate c", "shutdown c"], now=False).outcomes
+    (outcome,) = loaded.family.what_if(loaded, steps_in(["isolate c", "shutdown c"])).outcomes
     assert "c is UNCLEAN" in outcome.summary
     assert app_runs(loaded, "isolate c", "heal", "shutdown c") == {True}
 
@@ -276,6 +292,6 @@ def test_nodes_that_may_have_fenced_themselves_are_not_counted_on(load, golden):
     steps = ["crash a,b", "start a"]
     assert app_runs(load("abc", PDU), *steps) == {True}
     loaded = load("abc", PDU, "property no-quorum-policy=suicide")
-    assert "self-fenced" in what_if(loaded, steps, now=False).reason
-    golden(what_if(loaded, steps[:1], now=False).outcomes[0].summary)
+    assert "self-fenced" in loaded.family.what_if(loaded, steps_in(steps)).reason
+    golden(loaded.family.what_if(loaded, steps_in(steps[:1])).outcomes[0].summary)
     assert app_runs(loaded, "crash a", "start a") == {True}

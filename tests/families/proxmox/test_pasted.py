@@ -5,6 +5,7 @@ import textwrap
 
 import pytest
 
+from quorate.checker.faults import steps_in
 from quorate.errors import InputError
 from quorate.inputs.arguments import read_as_one
 from quorate.inputs.loading import load, read_inputs
@@ -163,14 +164,14 @@ def test_texts_of_two_nodes_are_one_cluster_and_another_name_is_another(tmp_path
 
 def test_what_if_now_starts_without_the_node_that_the_status_lacks(tmp_path, golden):
     loaded = load(write(tmp_path, {"status.txt": STATUS}))
-    answer = loaded.family.what_if(loaded, ["crash oak"], now=True)
+    answer = loaded.family.what_if(loaded, steps_in(["crash oak"]), now=True)
     outcome = answer.outcomes[0]
     golden(outcome.summary)
     golden([line.partition(".")[0] for line in answer.course])
     assert answer.steps == ["crash oak"]
     assert "Current state" in outcome.picture()
     with pytest.raises(InputError, match="step 1, 'crash yew'"):
-        loaded.family.what_if(loaded, ["crash yew"], now=True)
+        loaded.family.what_if(loaded, steps_in(["crash yew"]), now=True)
 
 
 RULES = "cat /etc/pve/ha/rules.cfg"

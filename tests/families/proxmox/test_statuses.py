@@ -2,6 +2,7 @@
 
 import pytest
 
+from quorate.checker.faults import steps_in
 from tests.families.corosync.test_defaults import limits
 from tests.families.proxmox.folders import STORAGE, manager_status
 from tests.families.proxmox.test_pasted import (
@@ -84,4 +85,4 @@ def test_ha_may_be_idle_without_guests(tmp_path):
 
 def test_what_if_has_no_answer_without_a_manager(tmp_path):
     loaded = pasted(tmp_path, terminal({HA: "quorum OK\nservice vm:200 (oak, queued)\n"}))
-    assert "HA manager" in loaded.family.what_if(loaded, ["crash oak"], now=False).reason
+    assert "HA manager" in loaded.family.what_if(loaded, steps_in(["crash oak"])).reason

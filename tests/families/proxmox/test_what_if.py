@@ -5,6 +5,7 @@ import json
 import pytest
 
 from quorate.checker.family import Loaded
+from quorate.checker.faults import steps_in
 from quorate.errors import InputError
 from quorate.families.proxmox.config import Replication
 from quorate.families.proxmox.family import Proxmox
@@ -15,7 +16,7 @@ from tests.families.proxmox.configs import apart, config, prefers, together, vm
 
 def answer(config, steps):
     family = Proxmox()
-    return family.what_if(Loaded(family, config, "pve"), steps.split("; "), now=False)
+    return family.what_if(Loaded(family, config, "pve"), steps_in(steps.split("; ")))
 
 
 def ends(config, steps):

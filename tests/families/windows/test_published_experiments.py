@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from quorate.checker.faults import steps_in
 from quorate.checker.installed import default_family
 from quorate.families.windows.config.steps import Snapshot
 from quorate.families.windows.readers import read_cluster
@@ -25,7 +26,7 @@ def test_what_if_gives_the_recorded_answer(experiment):
         weights = tuple((node, node == voter) for node in nodes)
         config = replace(config, now=Snapshot(frozenset(nodes), weights=weights))
     steps = experiment["steps"].split("; ")
-    result = windows.what_if(windows.loaded(config), steps, now=bool(voter))
+    result = windows.what_if(windows.loaded(config), steps_in(steps), now=bool(voter))
     assert summaries(result) == {*experiment.get("answer", [experiment["observed"]])}
 
 

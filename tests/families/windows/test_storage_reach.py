@@ -7,6 +7,7 @@ import pytest
 
 import quorate
 from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.faults import Detail, steps_in
 from quorate.checker.installed import default_family
 from quorate.checker.query import queries_about
 from quorate.families.windows.advice.group_decisions import about_group
@@ -27,7 +28,6 @@ from quorate.families.windows.membership.simulation.incidents import (
 )
 from quorate.families.windows.readers import parse_native
 from quorate.families.windows.review.consequences import offline_groups
-from quorate.report.text.what_if import FinalStep
 from tests.families.windows.storage_placements import NODES, ROLES, Fault, Layout, Role, Store
 from tests.sweeping import swept
 
@@ -96,7 +96,7 @@ def test_what_if(name, stride):
         steps += (f"lose-site {site}" for site in fault.sites)
         steps += (f"crash {node}" for node in fault.nodes)
         *earlier, last = [fault.step] if layout.step(fault) else steps
-        answer = WINDOWS.what_if(loaded, [*earlier, FinalStep(last)], now=False)
+        answer = WINDOWS.what_if(loaded, steps_in([*earlier, last]), detail=Detail.OUTCOMES)
         assert answer.reason is None
         services = [service for outcome in answer.outcomes for service in outcome.services]
         answers.append((fault, {s.name for s in services if not (s.runs or s.doubt)}))
@@ -259,7 +259,7 @@ def test_a_site_that_wins_the_witness_reaches_the_storage_beside_it(witness):
     loaded = load(text + '\n[[nodes]]\nname = "N4"\nsite = "B"')
     takeovers = {t.step: t for t in WINDOWS.takeovers(loaded, required_only=False)}
     assert takeovers["split A"].outages == ()
-    answer = WINDOWS.what_if(loaded, [FinalStep("split A")], now=False)
+    answer = WINDOWS.what_if(loaded, steps_in(["split A"]), detail=Detail.OUTCOMES)
     assert {name for outcome in answer.outcomes for name in outcome.outages} == set()
     claims = role_claims(loaded.config.cluster, loaded.config.requirements)
     [claim] = (claim for claim in claims if claim.name == "can-run-after-partition(1)")

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 from hypothesis import given
 
+from quorate.checker.faults import Detail, steps_in
 from quorate.checker.installed import default_family
 from quorate.checker.takeovers import Recovery
 from quorate.families.kit.takeovers import answered
@@ -15,7 +16,6 @@ from quorate.families.windows.counting.wiring import Component
 from quorate.families.windows.membership.simulation.fault_simulator import FaultSimulator
 from quorate.families.windows.membership.simulation.incidents import shared_risk
 from quorate.families.windows.readers import parse_native
-from quorate.report.text.what_if import FinalStep
 from tests.corpus.random_exposures import exposed
 from tests.families.windows.what_if.clusters import cluster_file
 from tests.families.windows.what_if.test_agreement import generated
@@ -51,7 +51,7 @@ def pairs(loaded):
     for counted in WINDOWS.takeovers(loaded, required_only=False):
         if counted.kind != "risk":
             answer = WINDOWS.what_if(
-                replace(loaded, config=config), [FinalStep(counted.step)], now=False
+                replace(loaded, config=config), steps_in([counted.step]), detail=Detail.OUTCOMES
             )
             if LONE_NODE in " ".join(counted.conditions):
                 others = [o for o in answer.outcomes if o.running != [[*answer.isolated]]]

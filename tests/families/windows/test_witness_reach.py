@@ -5,6 +5,7 @@ from itertools import product
 import pytest
 
 from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.faults import Detail, steps_in
 from quorate.checker.installed import default_family
 from quorate.checker.query import queries_about
 from quorate.families.windows.config import Failing
@@ -13,7 +14,6 @@ from quorate.families.windows.counting.thresholds import Losses
 from quorate.families.windows.counting.wiring import Component, Wiring, demand_of
 from quorate.families.windows.membership.claims.roles import role_claims
 from quorate.families.windows.readers import parse_native
-from quorate.report.text.what_if import FinalStep
 from tests.families.windows.storage_placements import LINKS, SITES, WitnessLayout
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
@@ -40,7 +40,7 @@ def test_after_a_link_has_failed(layout):
     claims = [*role_claims(config.cluster, config.requirements)]
     for link in (link for link in LINKS if {*link} <= {*layout.all_sites}):
         step, expected = f"lose-link {link}", layout.outages(link)
-        outcomes = WINDOWS.what_if(loaded, [FinalStep(step)], now=False).outcomes
+        outcomes = WINDOWS.what_if(loaded, steps_in([step]), detail=Detail.OUTCOMES).outcomes
         failed = [Component(Failing.LINK, link)]
         name = f"can-run-after-cut({' - '.join(link)})"
         assert {frozenset(*outcome.running) for outcome in outcomes} == layout.winners(link)
@@ -59,7 +59,7 @@ def test_a_side_that_needs_the_witness_reaches_the_storage_beside_it(layout):
     outcomes = [
         outcome
         for step in steps
-        for outcome in WINDOWS.what_if(loaded, [FinalStep(step)], now=False).outcomes
+        for outcome in WINDOWS.what_if(loaded, steps_in([step]), detail=Detail.OUTCOMES).outcomes
     ]
     claims = role_claims(loaded.config.cluster, loaded.config.requirements)
     partitions = [c for c in claims if (c.name, c.about) == ("can-run-after-partition(1)", beside)]
@@ -90,6 +90,6 @@ def test_a_lost_node_does_not_count_towards_a_majority_without_the_witness(first
         'storage = [{ name = "D", sites = ["A"] }]\n'
         '[[groups]]\nname = "ERP"\nresources = [{ name = "D", kind = "disk" }]\n'
     )
-    steps = [first, FinalStep("split N1 N2" if is_online else "split N1 N2,N3")]
-    outcomes = WINDOWS.what_if(loaded, steps, now=False).outcomes
+    steps = [first, "split N1 N2" if is_online else "split N1 N2,N3"]
+    outcomes = WINDOWS.what_if(loaded, steps_in(steps)).outcomes
     assert all(not outcome.outages for outcome in outcomes) == is_online

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.report.html.review import MAP_SECONDS, page
 from tests.cli.running import quorate as command
 
@@ -63,4 +64,4 @@ def reviewed(name):
 
 def what_if(done, steps):
     loaded = done.checked.loaded
-    return loaded.family.what_if(loaded, steps, now=False)
+    return loaded.family.what_if(loaded, steps_in(steps))

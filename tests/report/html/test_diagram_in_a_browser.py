@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.checker.layout import Layout, PlacedNode, PlacedWitness
 from quorate.report.faults import present_state, single_faults
 from quorate.report.findings import Report
@@ -48,7 +49,7 @@ def page_with(path, *steps):
     layout = loaded.family.layout(loaded.config)
     faults = {fault.step: fault for fault in single_faults(layout)}
     answers = {
-        tuple(map(faults.get, steps[:n])): loaded.family.what_if(loaded, steps[:n], now=False)
+        tuple(map(faults.get, steps[:n])): loaded.family.what_if(loaded, steps_in(steps[:n]))
         for n in range(len(steps) + 1)
     }
     return page_for(layout, answers, present_state(loaded))
@@ -137,7 +138,7 @@ def test_the_map_opens_with_the_owner_in_the_files(opened, tmp_path):
 @pytest.mark.parametrize(("path", "step"), [(STANDBY, "lose-site North"), (HYPER_V, "crash HV01")])
 def test_the_worst_outcome_is_the_first(opened, path, step):
     loaded = quorate.load(path)
-    outcomes = loaded.family.what_if(loaded, [step], now=False).outcomes
+    outcomes = loaded.family.what_if(loaded, steps_in([step])).outcomes
     worst, best = sorted(outcomes, key=lambda outcome: bool(outcome.running))
     page = opened("", f"#fault={step}", page_with(path, step))
     assert page.inner_text("#map-summary") == f"Outcome 1 of 2: {worst.summary}."

@@ -12,7 +12,6 @@ from quorate.checker.failures import Parts
 from quorate.checker.layout import ClusterState, PartState
 from quorate.checker.results import Mark
 from quorate.drawing.looks import Look
-from quorate.report.faults import steps_of
 from quorate.report.html.replays import FixResult, Replay
 from quorate.report.html.review import MAP_SECONDS, page as page_of
 from tests.report.html.mapped import EXAMPLES, reviewed, what_if
@@ -82,7 +81,7 @@ def test_clicks_show_what_what_if_answers(opened, name):
         page.click("#map-reset")
         for fault in faults:
             click(page, fault)
-        answer, shown = what_if(done, steps_of(faults)), []
+        answer, shown = what_if(done, [fault.step for fault in faults]), []
         for _ in answer.outcomes:
             summary = page.inner_text("#map-summary").partition(": ")[2]
             shown.append((summary, sorted(with_quorum(page))))

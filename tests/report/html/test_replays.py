@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.layout import ClusterState, Layout, PartState, PlacedNode
 from quorate.drawing.looks import Look
 from quorate.report.html.replays import faults_between, on_map
@@ -36,4 +36,4 @@ def test_faults_are_repeated_unless_a_recovery_lies_between_them(trace, steps):
 
 
 def test_no_fault_is_repeated_without_the_others():
-    assert on_map([SingleFault.of("crash", "a"), SingleFault.of("force", "b")], LAYOUT) == ()
+    assert on_map([Step.of("crash", "a"), Step.of("force", "b")], LAYOUT) == ()

@@ -16,7 +16,7 @@ from quorate.analysis.changes.lost_properties import lost_properties, regression
 from quorate.analysis.changes.revision import Revision, RevisionPair, holds, renamings, verdicts_of
 from quorate.analysis.changes.takeover_regressions import takeover_regressions
 from quorate.checker.claim import Acceptance
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.results import Mark
 from quorate.errors import Place
 from quorate.report.comparison import Regression
@@ -225,7 +225,7 @@ def _wider_acceptances(before: Revision, after: Revision) -> Iterator[Regression
         fault = old.fault
         if fault:
             targets = ([renamed.get(name, name) for name in names] for names in fault.targets)
-            fault = SingleFault.of(fault.kind, *targets)
+            fault = Step.of(fault.kind, *targets)
         has_group = renamed.get(old.group, old.group).casefold() in {"", new.group.casefold()}
         is_same = (old.claim, old.note) == (new.claim, new.note)
         has_lines = not old.lines or (bool(new.lines) and {*new.lines} <= {*old.lines})

@@ -15,7 +15,7 @@ from quorate.checker.cross_check import Contradicted, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.layout import Layout, Mappable, placement_of
 from quorate.checker.notes import Note
 from quorate.checker.objectives import Estimate, takeovers_of
@@ -70,9 +70,9 @@ class Revision:
     def results(self) -> list[Result]:
         return _whole(self.parts)
 
-    def refuting_faults(self, title: str) -> set[SingleFault] | None:
+    def refuting_faults(self, title: str) -> set[Step] | None:
         """Return all accepted faults that refute a property, or None if others may do so too."""
-        faults = set[SingleFault]()
+        faults = set[Step]()
         for part in (part for part in self.parts if part.claim.whole_title == title):
             if part.accepted and part.claim.fault:
                 faults.add(part.claim.fault)
@@ -184,7 +184,7 @@ class Revision:
         # If the files leave the machine to a scheduler, it may use zones that they do not name.
         if any(one.machine.place and one.node in unpinned for one in placement):
             return replace(UNKNOWN, wait=UNKNOWN, data=UNKNOWN)
-        crash = SingleFault.of("crash", (node.name for node in self.layout.nodes))
+        crash = Step.of("crash", (node.name for node in self.layout.nodes))
         faults = Fault("site", "", "fail", crash, "").alone
         answer = answers_to(self.loaded, [faults], self.limits.processes, inf)[faults]
         outcomes = answer.outcomes if isinstance(answer, WhatIf) else ()

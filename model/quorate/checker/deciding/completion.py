@@ -9,7 +9,7 @@ from quorate.checker.claim import Claim
 from quorate.checker.deciding.accept import by_generalisation
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Avoidable, Family
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.model import Causes
 from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import qualifiers, why_unproved
@@ -78,7 +78,7 @@ def _without_contradictions(results: Sequence[Result]) -> list[Result]:
 
 def _with_other_parts(results: Sequence[Result]) -> list[Result]:
     """Complete each part of a property with accepted faults by what its other parts show."""
-    parts: dict[str, dict[SingleFault | None, Answer]] = {}
+    parts: dict[str, dict[Step | None, Answer]] = {}
     for result in results:
         if result.is_claim and result.claim.fault_scope:
             parts.setdefault(result.claim.whole_title, {})[result.claim.fault] = result.answer

@@ -9,17 +9,18 @@ claims. These are stored as claims of the family corosync. Its spec derives from
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from importlib import resources
-from itertools import chain
+from itertools import chain, product
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from quorate.checker.claim import Claim
 from quorate.checker.family import Chapter, Edit, Loaded, OnRequest
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Detail, Step, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, PlacedNode
 from quorate.checker.model import Scenario, Subject
 from quorate.checker.notes import Note
+from quorate.checker.procedure import CatchUp, Procedure
 from quorate.checker.takeovers import Takeover
 from quorate.checker.trace_lines import Replayed
 from quorate.errors import Place
@@ -35,11 +36,15 @@ from quorate.families.corosync.quotable import QUOTABLE
 from quorate.families.corosync.readers import conf_file
 from quorate.families.corosync.readers.files import files_in, read_cluster
 from quorate.families.corosync.recognition import CorosyncFiles
+from quorate.families.corosync.service_claims import ServiceScenario
 from quorate.families.corosync.settings import export_program
 from quorate.families.corosync.timers import TIMERS, timer_values
 from quorate.families.corosync.waits import MembershipChange, keeps_quorum_without, takeover_wait
+from quorate.families.kit import stored
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.kit.fix_places import best_place
+from quorate.families.kit.promises import Promise, promised
+from quorate.families.kit.service_outcomes import exempt, left_out, service_claim
 from quorate.families.kit.supplement import Table
 from quorate.families.kit.takeovers import NO_DATA, answered, takeovers
 from quorate.families.kit.timers import Timer
@@ -66,6 +71,8 @@ _PICTURES = (
 
 class QuorumFamily[C: Subject](ClusterFamily[C]):
     caveat = NOT_VALIDATED
+    service_scenario: ClassVar[type[ServiceScenario]]
+    service_noun = "service"
     watchdog_setup = ""
     """The instruction that `advise` gives for switching to a hardware watchdog."""
 
@@ -100,9 +107,7 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
             return answered(takeover, WhatIf(loaded, (), reason=_TOO_LARGE))
 
         nodes = {
-            SingleFault.of(kind, [node]): node
-            for kind in ("crash", "isolate")
-            for node in cluster.names
+            Step.of(kind, [node]): node for kind in ("crash", "isolate") for node in cluster.names
         }
         layout = super().layout(config)
         yield from takeovers(
@@ -117,6 +122,28 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
 
     def storage_losses(self, config: C) -> Iterable[Takeover]:
         return ()
+
+    def services(self, config: C) -> Sequence[str]:
+        """Name the resources or guests that should be running."""
+        return ()
+
+    def service_claims(self, config: C, known: Iterable[Claim]) -> Iterator[Claim]:
+        """Yield the claims that each service survives each required sequence, unless `known`."""
+        services, titles = self.services(config), {claim.title for claim in known}
+        skipped = {*exempt(services, self.acceptances(config))}
+        for promise, service in product(self._sequences(config), services):
+            name = promise.recovery_name
+            if service not in skipped and f"{name} of {service}" not in titles:
+                scenario = self.service_scenario(config, service, promise.faults)
+                yield service_claim(scenario, name, promise.what, self.service_noun)
+
+    def _sequences(self, config: C) -> list[Promise]:
+        return [promise for promise in promised(self.cluster_of(config)) if promise.recovery_name]
+
+    def decode(self, data: Mapping[str, Any]) -> Scenario:
+        if "service" in data[self.name]:
+            return stored.read(self.name, self.service_scenario, data)
+        return super().decode(data)
 
     def claims_on_request(self, config: C) -> Iterable[Claim]:
         own = quorum.claims_on_request(self.cluster_of(config))
@@ -154,6 +181,8 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
 
     def not_checked(self, config: C) -> Iterable[str]:
         yield from super().not_checked(config)
+        if self._sequences(config):
+            yield from left_out(exempt(self.services(config), self.acceptances(config)))
         accepted = {entry.claim for entry in self.cluster_of(config).accepted}
         for claim in self.partial_claims(config):
             if claim.is_generic and claim.name not in accepted:
@@ -182,6 +211,7 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
     def promising(self, config: C, name: str) -> C | None:
         cluster = self.cluster_of(config)
         if name not in cluster.partial_properties:
+            name = name.partition(" of ")[0].replace("comes-back-after-", "survives-")
             return super().promising(config, name)
         promises = replace(cluster.promises, properties=(*cluster.promises.properties, name))
         return self.with_cluster(config, replace(cluster, promises=promises))
@@ -191,7 +221,7 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
 
     def layout(self, config: C) -> Layout:
         nodes = [PlacedNode(n.name, n.site, n.votes) for n in self.cluster_of(config).nodes]
-        return replace(super().layout(config), nodes=nodes)
+        return replace(super().layout(config), nodes=nodes, service_noun=self.service_noun)
 
 
 class Corosync(CorosyncFiles, QuorumFamily[Cluster]):
@@ -270,11 +300,16 @@ class Corosync(CorosyncFiles, QuorumFamily[Cluster]):
     def ride_out_edits(self, config: Cluster, seconds: float) -> Iterable[Edit[Cluster]]:
         return ride_out_edits(config, seconds)
 
+    def procedure(self, config: Cluster) -> Procedure:
+        return Procedure([CatchUp("the node is a member again", "corosync-quorumtool -s")])
+
     def objective_edits(self, config: Cluster) -> Iterable[tuple[Edit[Cluster], str]]:
         return shorter_timers(config)
 
-    def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        return what_if(loaded, loaded.config, steps, now=now)
+    def what_if(
+        self, loaded: Loaded[Any], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
+    ) -> WhatIf:
+        return what_if(loaded, loaded.config, steps, detail, now=now)
 
     def reproduce(self, run: Replayed, progress: Callable[[str], None]) -> Reproduction:
         if isinstance(run.scenario, partial.PartialScenario):

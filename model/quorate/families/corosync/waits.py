@@ -1,14 +1,15 @@
 """How long corosync waits before it forms a membership without a lost node."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 from quorate.checker.waits import Part, Wait
 from quorate.families.corosync.config import Cluster
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.situation import Situation
-from quorate.families.kit.steps import AtOnce, count_past
-from quorate.families.kit.takeovers import NO_TIMERS, FromAnyStart
+from quorate.families.kit.steps import REPAIR_KINDS, TakenStep, crashed_by
+from quorate.families.kit.takeovers import NO_TIMERS
 
 NO_TOKEN = Wait(unknown="the files lack corosync.conf, which sets the token timeout")
 ONLY_MEMBERSHIP = "corosync.conf alone gives only the time to a new membership"
@@ -23,44 +24,51 @@ _SUDDEN = {"crash", "isolate", "freeze", "split", "lose-site", "lose-link", "los
 
 @dataclass(frozen=True)
 class MembershipChange:
-    """One fault in a healthy cluster, after which the cluster goes on without the `lost` nodes.
+    """One fault, after which the cluster goes on without the nodes that it has `lost`.
 
     `kind` is the kind of its step, or empty if no formula covers the step. If the fault
-    `divides` the cluster, clients may still reach the lost nodes.
+    `divides` the cluster, clients may still reach the lost nodes. The `absent` nodes had left
+    before the fault, and those among them that had `crashed` may have lost their data.
     """
 
     kind: str
     lost: Nodes
-    from_any_start: bool = True
     divides: bool = False
+    absent: Nodes = frozenset()
+    crashed: Nodes = frozenset()
 
     @property
     def is_planned(self) -> bool:
         return self.kind in _PLANNED
 
 
-def membership_change(
-    cluster: Cluster,
-    texts: Sequence[str],
-    kinds: Collection[str],
-    situation: Situation,
-    rings: Sequence[Collection[str]],
-) -> MembershipChange | None:
-    """Describe an outcome in which the `rings` go on.
+class Settled(NamedTuple):
+    """A `step`, with the `situation` and the `rings` that go on once the cluster has reacted."""
 
-    Returns None unless the steps are a single fault. Neither a split brain nor a cluster that runs
-    only on an isolated node is a takeover.
+    step: TakenStep
+    situation: Situation
+    rings: Sequence[Collection[str]]
+
+
+def membership_changes(
+    cluster: Cluster, course: Sequence[Settled]
+) -> Iterator[MembershipChange | None]:
+    """Yield the change that each step makes, or None for a repair.
+
+    Neither a split brain nor a cluster that runs only on an isolated node is a takeover.
     """
-    if len(texts) != 1 or count_past(texts):
-        return None
-    kind = min(kinds) if {*kinds} <= _PLANNED | _SUDDEN else ""
-    if kind and isinstance(texts[0], AtOnce) and texts[0].risk.sites:
-        kind = "lose-site"
-    reachable = situation.running - situation.isolated - situation.frozen
-    if rings[1:] or (rings and reachable.isdisjoint(rings[0])):
-        return None
-    lost = frozenset(cluster.names).difference(rings[0] if rings else reachable)
-    return MembershipChange(kind, lost, isinstance(texts[0], FromAnyStart), bool(lost & reachable))
+    members = every = frozenset(cluster.names)
+    for index, (step, situation, rings) in enumerate(course):
+        reachable = situation.running - situation.isolated - situation.frozen
+        before, members = members, frozenset[str]().union(*rings) or reachable
+        if step.kind in REPAIR_KINDS or rings[1:] or (rings and reachable.isdisjoint(members)):
+            yield None
+            continue
+        kind = step.kind if step.kind in _PLANNED | _SUDDEN and not situation.cuts else ""
+        if kind and step.given.hit_by("lose-site"):
+            kind = "lose-site"
+        lost, crashed = before - members, crashed_by(earlier.step for earlier in course[:index])
+        yield MembershipChange(kind, lost, bool(lost & reachable), every - before, crashed)
 
 
 def keeps_quorum_without(cluster: Cluster, name: str) -> bool:

@@ -1,9 +1,10 @@
 """The properties that are checked for etcd, and their assumptions."""
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator
 from itertools import combinations
 
 from quorate.checker.claim import Claim, Topic
+from quorate.checker.faults import Step
 from quorate.families.etcd import spec
 from quorate.families.etcd.config import EtcdCluster
 from quorate.families.kit.databases.family import DatabaseFamily
@@ -39,14 +40,14 @@ def partial_assumptions(config: EtcdCluster, kinds: Collection[str]) -> Iterable
         yield "all etcd members on a host die together"
 
 
-def election_doubt(config: EtcdCluster, texts: Sequence[str]) -> str:
+def election_doubt(config: EtcdCluster, steps: Iterable[Step | str]) -> str:
     """Return why these steps may break `RECENT_LOG`, or an empty string.
 
     A fully connected majority can always elect its most recent member. Otherwise the election
     depends on a member that an earlier step may have left behind.
     """
     hosts, behind = [voter.host for voter in config.voters], set[str]()
-    for now in (step.after for step in read_steps(texts, config)):
+    for now in (step.after for step in read_steps(steps, config)):
         live = now.running - now.frozen - now.stalled - now.without("etcd")
         peers = {h: (side & live) - now.cut_from(h) for side in now.partitions for h in side & live}
         votes = {host: sum(other in peers.get(host, ()) for other in hosts) for host in hosts}

@@ -7,8 +7,10 @@ from typing import Any
 from quorate.checker.claim import Claim
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.family import Edit, Loaded
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.notes import Note
+from quorate.checker.procedure import Procedure
 from quorate.checker.waits import Wait
 from quorate.errors import Place
 from quorate.families.deployment.export import Via
@@ -27,11 +29,12 @@ from quorate.families.etcd.readers.cluster import read_cluster
 from quorate.families.etcd.recognition import EtcdFiles
 from quorate.families.etcd.reproduction import EtcdServers
 from quorate.families.etcd.settings import export_function
+from quorate.families.etcd.waits import ETCD_CATCH_UP
 from quorate.families.kit.databases.family import DatabaseFamily, chapter, script
 from quorate.families.kit.incident import Incident
 from quorate.families.kit.narration import Diagnosis
 from quorate.families.kit.partial.problem import partial_kinds
-from quorate.families.kit.placement.wording import hosts_in_words
+from quorate.families.kit.placement.wording import hosts_in_words, open_placement
 from quorate.families.kit.promises import Faults
 from quorate.families.kit.runs import Cell
 from quorate.families.kit.spec import Node
@@ -98,11 +101,24 @@ class Etcd(EtcdFiles, DatabaseFamily[EtcdCluster]):
             yield claims.RECENT_LOG
 
     def _from_healthy(
-        self, loaded: Loaded[EtcdCluster], texts: Sequence[str], *, now: bool
+        self,
+        loaded: Loaded[EtcdCluster],
+        steps: Steps,
+        *,
+        now: bool = False,
+        detail: Detail = Detail.FULL,
     ) -> WhatIf:
-        if reason := claims.election_doubt(loaded.config, texts):
-            return WhatIf(loaded, texts, reason=reason)
-        return super()._from_healthy(loaded, texts, now=now)
+        if reason := claims.election_doubt(loaded.config, steps):
+            return WhatIf(loaded, steps, reason=reason)
+        return super()._from_healthy(loaded, steps, now=now, detail=detail)
+
+    def procedure(self, config: EtcdCluster) -> Procedure:
+        """A leader that is stopped hands over by itself (T4), so no drain is needed."""
+        return Procedure(
+            [ETCD_CATCH_UP],
+            primaries={config.name: "the leader"},
+            doubt=open_placement(config),
+        )
 
     def wait(self, config: EtcdCluster, incident: Incident) -> Wait:
         return waits.election(config, incident)

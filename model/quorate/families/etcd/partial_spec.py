@@ -98,6 +98,9 @@ class EtcdFaults(LedMajority, Etcd):
     def on_switchover(self, target: Node) -> None:
         self.raft_leaders = {target}
 
+    def nodes_to_drain(self) -> set[Node]:
+        return set(self.raft_leaders)
+
 
 class CommitsAlone(EtcdFaults):
     """After a fault, a member commits without the others."""

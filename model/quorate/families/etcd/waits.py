@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
+from quorate.checker.procedure import CatchUp
 from quorate.checker.waits import Part, Wait
 from quorate.families.etcd.config import ELECTION_MS, HEARTBEAT_MS, EtcdCluster
 from quorate.families.kit.databases.family import EVERY_COPY, NO_FORMULA, SUPERVISOR
@@ -11,6 +12,10 @@ from quorate.families.kit.databases.timers import TimerType
 from quorate.families.kit.incident import Incident
 from quorate.families.kit.scenario import names_of
 from quorate.families.kit.timers import Timer
+
+ETCD_CATCH_UP = CatchUp(
+    "all etcd members have about the same raft index", "etcdctl endpoint status --cluster -w table"
+)
 
 _REQUEST_SECONDS = 5
 _FLOOR = "An election-timeout below etcd's default needs measurements of the network and disks."
@@ -34,7 +39,8 @@ def election(config: EtcdCluster, incident: Incident) -> Wait:
     """Return the wait for a new leader. Unless the spec has a leader, any voter may have led."""
     survivors, situation = incident.survivors("etcd"), incident.step.after
     voters = [voter for voter in config.voters if voter.host in survivors]
-    lost = [voter for voter in config.voters if voter.host and voter.host not in survivors]
+    gone = names_of(incident.before["up"]) - survivors
+    lost = [voter for voter in config.voters if voter.host in gone]
     if len(voters) < config.majority:
         return SUPERVISOR
     if leaders := incident.before.get("raft_leaders"):
@@ -57,7 +63,7 @@ def election(config: EtcdCluster, incident: Incident) -> Wait:
 
 
 def data_loss(config: EtcdCluster, incident: Incident) -> DataAnswer:
-    if config.programs["etcd"] <= incident.down:
+    if incident.destroys(config.programs["etcd"]):
         return EVERY_COPY
     lost = [voter for voter in config.voters if voter.host in incident.down]
     if len(lost) >= config.majority:  # E1

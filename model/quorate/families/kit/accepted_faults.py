@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from quorate.checker.claim import Claim
-from quorate.checker.faults import OTHER_SPELLINGS, SingleFault, quoted, step_kind
+from quorate.checker.faults import OTHER_SPELLINGS, Step, quoted, step_kind
 from quorate.checker.property_types import PropertyTypes, fault_kind
 from quorate.families.kit import steps
 from quorate.families.kit.cluster import Cluster
@@ -23,7 +23,7 @@ _KINDS = {
     "standby": "drain",
     "maintenance": "drain",
 }
-"""The kinds of `SingleFault` that the grammar of steps calls by another name."""
+"""The kinds of `Step` that the grammar of steps calls by another name."""
 _ARGUMENTS = {
     "lose-site": " SITE",
     "lose-witness": "",
@@ -78,7 +78,7 @@ class FaultReader:
             property_types=property_types,
         )
 
-    def read(self, text: str, name: str) -> SingleFault:
+    def read(self, text: str, name: str) -> Step:
         """Parse a fault of the named property. Raises `StepError` with a remedy."""
         wanted = self._kind_of(name)
         word, rest = steps.word_and_rest(text)
@@ -92,7 +92,7 @@ class FaultReader:
             )
         if _KINDS.get(kind, kind) != wanted:
             raise StepError(f"{written(name)} is about another kind of fault; write {example}")
-        return SingleFault.of(wanted, *self._targets(kind, text.strip(), rest))
+        return Step.of(wanted, *self._targets(kind, text.strip(), rest))
 
     def _kind_of(self, name: str) -> str:
         kind = fault_kind(name, self.property_types)

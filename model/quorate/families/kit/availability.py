@@ -13,6 +13,7 @@ from math import comb, prod
 from typing import Any
 
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail
 from quorate.checker.layout import Mappable
 from quorate.families.kit.cluster import (
     Availability as GivenAvailability,
@@ -23,7 +24,6 @@ from quorate.families.kit.cluster import (
 )
 from quorate.families.kit.partial_downtime import Fate, fate_of, is_up, partial_downtime
 from quorate.families.kit.placement.wording import open_placement
-from quorate.families.kit.steps import AtOnce
 from quorate.report.text.availability import (
     UPTIME_HEADER,
     Availability,
@@ -107,7 +107,7 @@ def availability(loaded: Loaded[Any], cluster: Cluster) -> Availability:
         if cluster.scheduling and cluster.scheduling.scheduler == "Swarm":
             remedy = "constrain each service to a node"
         return Availability(loaded, heading, reason=f"{why}; {remedy}")
-    healthy = family.what_if(loaded, [], now=False)
+    healthy = family.what_if(loaded, ())
     if healthy.reason:
         return Availability(loaded, heading, reason=healthy.reason)
     figures = _Figures(family, loaded, cluster, healthy)
@@ -241,8 +241,8 @@ class _Figures:
                 break
             for faults, risk in risks.items():
                 if risk not in known:
-                    step = AtOnce.of(replace(risk, name=f"the loss of {_in_words(faults)}"))
-                    answer = family.what_if(loaded, [step], now=False)
+                    step = replace(risk, name=f"the loss of {_in_words(faults)}").fault
+                    answer = family.what_if(loaded, (step,), detail=Detail.OUTCOMES)
                     known[risk] = _fates(answer, self.services)
                     self.reasons += filter(None, [answer.reason])
                 share = prod(1 - p.share if p in faults else p.share for p in self.parts)
@@ -253,7 +253,7 @@ class _Figures:
             family.layout(loaded.config).programs if isinstance(family, Mappable) else {},
             self.services,
             healthy=self.cases[0].share,
-            what_if=partial(family.what_if, loaded, now=False),
+            what_if=partial(family.what_if, loaded, detail=Detail.OUTCOMES),
         )
 
     def why_unknown(self) -> str | None:

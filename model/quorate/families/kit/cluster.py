@@ -8,7 +8,7 @@ from functools import cached_property, partial
 from itertools import combinations
 from typing import ClassVar, Literal, Self, assert_never, get_args
 
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.takeovers import Objectives
 from quorate.errors import InputError, Place
 from quorate.families.kit.scheduling import Budget, Scheduling
@@ -108,8 +108,16 @@ class Risk:
         return f"survives-risk({self.name})"
 
     @property
-    def fault(self) -> SingleFault:
-        return SingleFault.of("risk", [self.name])
+    def fault(self) -> Step:
+        """The step in which all of it fails at once."""
+        parts = (
+            Step.of("crash", self.nodes),
+            Step.of("lose-site", self.sites),
+            Step.of("lose-link", self.links),
+            Step.of("lose-path", self.paths),
+            *([Step("lose-witness")] if self.witness else []),
+        )
+        return Step("risk", ((self.name,),), spelling=self.name, parts=parts)
 
 
 class Failing(enum.Enum):
@@ -196,7 +204,7 @@ class Accepted:
     reason: str
     group: str = ""
     note: str = ""
-    fault: SingleFault | None = None
+    fault: Step | None = None
     lines: tuple[str, ...] = ()
 
 

@@ -23,7 +23,7 @@ class Delays(ClusterSpec):
 
 def reworded(answer: WhatIf, phrases: Mapping[str, str]) -> WhatIf:
     """Replace the phrases in the proofs' assumptions that do not apply to the given steps."""
-    if any(step.casefold().startswith("switchover") for step in answer.steps):
+    if any(step.text.casefold().startswith("switchover") for step in answer.steps):
         phrases = {**phrases, "no operator intervenes": "no operator does anything else"}
     assumptions = answer.assumptions
     for old, new in phrases.items():

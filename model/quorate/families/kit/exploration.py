@@ -17,7 +17,7 @@ from quorate.families.kit.scenario import ask
 from quorate.families.kit.situation import Situation
 from quorate.families.kit.spec import ClusterSpec, Node
 from quorate.families.kit.step_cache import Key, StepCache
-from quorate.families.kit.steps import Step, Undecided
+from quorate.families.kit.steps import TakenStep, Undecided
 from quorate.report.text.what_if import Violation
 from quorate.spec.instance import MISSING, Method, SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecState
@@ -107,11 +107,12 @@ def _change(old: Situation, new: Situation, spec: ClusterSpec) -> None:
         spec.partition.update(dict.fromkeys(_nodes(names), number))
 
 
-def switchover_targets(step: Step, rules: PartialFaults) -> list[Node]:
+def switchover_targets(step: TakenStep, rules: PartialFaults) -> list[Node]:
     """Return the nodes that a switchover step can promote. It is refused if there are none."""
-    return [
-        n for n in Node if (n.name in step.nodes or not step.nodes) and rules.can_switch_over(n)
-    ]
+    if step.drained and not rules.nodes_to_drain() & _nodes(step.drained):
+        return []
+    named = (n for n in Node if (n.name in step.nodes or not step.nodes))
+    return [node for node in named if node.name not in step.drained and rules.can_switch_over(node)]
 
 
 @dataclass(frozen=True)
@@ -128,15 +129,19 @@ class Explorer:
     def start(self) -> list[Course]:
         return self.settled((Course((), {}), state) for state in graph_of(self.instance).initial)
 
-    def continued(self, courses: Sequence[Course], before: Situation, step: Step) -> list[Course]:
+    def continued(
+        self, courses: Sequence[Course], before: Situation, step: TakenStep
+    ) -> list[Course]:
         starts = ((c, state) for c in courses for state in self._after(c.last, before, step))
         return self.settled(starts, step)
 
-    def _after(self, state: SpecState, before: Situation, step: Step) -> list[SpecState]:
+    def _after(self, state: SpecState, before: Situation, step: TakenStep) -> list[SpecState]:
         if step.kind != "switchover":
             return self._delayed(state, partial(_change, before, step.after))
         targets = ask(self.instance, state, partial(switchover_targets, step))
-        changes = (methodcaller("on_switchover", n) for n in targets)
+        changes = (
+            methodcaller("on_drain" if step.drained else "on_switchover", n) for n in targets
+        )
         return [after for change in changes for after in self._delayed(state, change)] or [state]
 
     def _delayed(self, state: SpecState, change: Callable[[Any], None]) -> list[SpecState]:
@@ -153,7 +158,9 @@ class Explorer:
             raise Undecided("the model does not allow such a fault")
         return after
 
-    def _restarts(self, key: Key, state: SpecState, step: Step) -> Iterator[tuple[Key, SpecState]]:
+    def _restarts(
+        self, key: Key, state: SpecState, step: TakenStep
+    ) -> Iterator[tuple[Key, SpecState]]:
         """Yield the states in which a supervisor has restarted a program that the step killed."""
         for program, nodes in state["killed"].items():
             for node in sorted(nodes, key=str):
@@ -172,7 +179,7 @@ class Explorer:
         return found
 
     def settled(
-        self, starts: Iterable[tuple[Course, SpecState]], step: Step | None = None
+        self, starts: Iterable[tuple[Course, SpecState]], step: TakenStep | None = None
     ) -> list[Course]:
         """Continue each course with the settled states that its state leads to."""
         successors: dict[object, list[object]] = {}

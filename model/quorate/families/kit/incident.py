@@ -1,10 +1,10 @@
-"""One fault in a healthy cluster, from which a `SpecFamily` estimates the wait and the loss."""
+"""One fault, from which a `SpecFamily` estimates the wait and the loss."""
 
 from dataclasses import dataclass
 
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.scenario import names_of
-from quorate.families.kit.steps import Step
+from quorate.families.kit.steps import TakenStep
 from quorate.spec.interpreter import SpecState
 
 
@@ -13,14 +13,15 @@ class Incident:
     """A `step`, with the spec's settled states `before` and `after` it.
 
     `served` are the nodes that served before. `serving` are those that serve afterwards, and that
-    clients can reach.
+    clients can reach. The nodes that had `crashed` in earlier steps are still down.
     """
 
-    step: Step
+    step: TakenStep
     before: SpecState
     after: SpecState
     served: Nodes
     serving: Nodes
+    crashed: Nodes = frozenset()
 
     @property
     def successors(self) -> Nodes:
@@ -29,6 +30,10 @@ class Incident:
     @property
     def down(self) -> Nodes:
         return names_of(self.before["up"]) - self.step.after.running
+
+    def destroys(self, copies: Nodes) -> bool:
+        """Whether all these nodes are lost, in this step or by an earlier crash."""
+        return copies <= self.down | self.crashed
 
     @property
     def is_planned(self) -> bool:

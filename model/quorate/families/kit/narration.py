@@ -124,7 +124,7 @@ class Narrator:
         if step.action == "take_step":
             if self.faults.risk:
                 return f"{written(self.faults.risk)} fails."
-            return titles_of(self.faults.steps, START)[step.state["turn"]]
+            return titles_of(self.faults.sequence, START)[step.state["turn"]]
         is_partial = counted_kind(self.faults) or issubclass(instance.spec, PartialFaults)
         if is_partial and (clause := partial_wording.clause(step, opens_sentence=True)):
             return f"{clause}."

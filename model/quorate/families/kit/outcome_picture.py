@@ -3,6 +3,7 @@
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
+from quorate.checker.faults import Steps
 from quorate.families.kit.cluster import Cluster
 from quorate.families.kit.names import StepError
 from quorate.families.kit.runs import RunTable
@@ -37,15 +38,15 @@ _EVENTS = {
 
 
 def pictured(
-    table: Callable[[], RunTable], texts: Sequence[str], why: str, notes: Sequence[str] = ()
+    table: Callable[[], RunTable], steps: Steps, why: str, notes: Sequence[str] = ()
 ) -> OutcomePicture:
     """Return the diagram of a table with a row for the start and for each of the user's steps.
 
     `why` explains which nodes are active in the end.
     """
-    steps = texts[count_past(texts) :]
+    own = steps[count_past(steps) :]
     return OutcomePicture(
-        lambda answer, index: _draw(_with_events(table(), steps), why, notes, answer, index)
+        lambda answer, index: _draw(_with_events(table(), own), why, notes, answer, index)
     )
 
 
@@ -115,7 +116,7 @@ def event_of(step: str, witness: str) -> str:
         kind, rest = "", ""
     names = [written(name.strip()) for name in rest.split(",")]
     return _EVENTS.get(kind, 'An operator requests "{step}".').format(
-        step=written(step.strip()),
+        step=written(step),
         typed=written(rest),
         names=enumerated(abridged(names, 4)),
         witness=witness,
@@ -125,11 +126,11 @@ def event_of(step: str, witness: str) -> str:
     )
 
 
-def _with_events(table: RunTable, texts: Sequence[str]) -> RunTable:
+def _with_events(table: RunTable, steps: Steps) -> RunTable:
     """Return the table with the user's steps as sentences."""
     witness, rows = (table.cluster or Cluster).witness_name, [*table.rows]
-    for index, (number, text) in enumerate(zip(numbers_of(texts), texts, strict=True), 1):
-        event = event_of(text, witness)
+    for index, (number, step) in enumerate(zip(numbers_of(steps), steps, strict=True), 1):
+        event = f"{written(step.text)}." if step.parts else event_of(step.text, witness)
         if number != index:  # A reboot takes two rows.
             event = f"{event.removesuffix('.')} (step {number})."
         rows[index] = replace(rows[index], event=event)

@@ -11,6 +11,7 @@ from itertools import combinations
 from math import prod
 from typing import Any, Literal
 
+from quorate.checker.faults import Steps, steps_in
 from quorate.errors import InputError
 from quorate.families.kit.cluster import Rates
 from quorate.families.kit.names import StepError
@@ -150,7 +151,7 @@ def partial_downtime(
     services: Collection[str],
     *,
     healthy: Fraction,
-    what_if: Callable[[Sequence[str]], WhatIf],
+    what_if: Callable[[Steps], WhatIf],
 ) -> PartialDowntime:
     """Evaluate each fault that has a rate. No other fault is present for the share `healthy`."""
     names = [*map(written, nodes)]
@@ -180,11 +181,9 @@ def partial_downtime(
     return PartialDowntime(rates, faults, all_absent())
 
 
-def _tried(
-    fault: _Fault, services: Collection[str], what_if: Callable[[Sequence[str]], WhatIf]
-) -> _Fault:
+def _tried(fault: _Fault, services: Collection[str], what_if: Callable[[Steps], WhatIf]) -> _Fault:
     try:
-        answer = what_if([fault.step])
+        answer = what_if(steps_in([fault.step]))
     except (InputError, StepError) as error:
         return replace(fault, reason=str(error))
     if answer.reason:

@@ -2,12 +2,12 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from quorate.checker.claim import Acceptance, Claim, Expectation, Topic
 from quorate.checker.family import Waiver
-from quorate.checker.faults import SingleFault, any_fault
+from quorate.checker.faults import Step, Steps, any_fault, steps_in
 from quorate.errors import Place
 from quorate.families.kit.accepted_faults import suggested_keys
 from quorate.families.kit.cluster import (
@@ -61,6 +61,13 @@ class Faults:
     has_lag: bool = optional(default=False)
     """Whether a connected replica can also fall behind, if the family has rules for that."""
 
+    given: Steps = field(default=(), compare=False, kw_only=True)
+    """The `steps` as values, if some of them cannot be read from their text."""
+
+    @property
+    def sequence(self) -> Steps:
+        return self.given or steps_in(self.steps)
+
     @property
     def are_any(self) -> bool:
         return not (self.kinds or self.steps)
@@ -83,7 +90,9 @@ class Promise:
     topic: str
     topic_rank: int = 10
     expectation: Expectation = Expectation.HOLDS
-    first_fault: SingleFault | None = None
+    first_fault: Step | None = None
+    recovery_name: str = ""
+    """The property that each service survives too, if those about one fault do not cover that."""
 
     @property
     def claim_parts(self) -> dict[str, Any]:
@@ -113,8 +122,12 @@ def promised(cluster: Cluster) -> Iterator[Promise]:
     for faults in promises.in_order:
         what = ", then ".join(_in_words(cluster, fault) for fault in faults)
         kinds = tuple((fault,) for fault in faults)
-        promise = _promise(cluster, f"survives-{'-then-'.join(faults)}", what, Faults(kinds))
-        yield replace(promise, first_fault=any_fault(faults[0]))
+        name = "-then-".join(faults)
+        yield replace(
+            _promise(cluster, f"survives-{name}", what, Faults(kinds)),
+            first_fault=any_fault(faults[0]),
+            recovery_name=f"comes-back-after-{name}{'' if faults[1:] else '(1)'}",
+        )
     if promises.any_two:
         yield _any_two(cluster)
     others = promises.in_order or promises.any_two or promises.what_if
@@ -123,7 +136,8 @@ def promised(cluster: Cluster) -> Iterator[Promise]:
     for name, steps in promises.what_if:
         what, up = f"the steps {'; '.join(steps)}", f'up after the steps "{name}"'
         topic = Topic(f"Is the cluster {up}?", "The cluster", f"is {up}")
-        yield Promise(f"survives-steps({name})", what, Faults(steps=steps), topic, topic_rank=11)
+        promise = Promise(f"survives-steps({name})", what, Faults(steps=steps), topic, 11)
+        yield replace(promise, recovery_name=f"comes-back-after-steps({name})")
 
 
 def _is_asked_for(cluster: Cluster, fault: Fault) -> bool:
@@ -158,7 +172,7 @@ def partial_links(cluster: Cluster) -> Iterator[Promise]:
             yield replace(
                 _about_risk(cluster, link),
                 name=f"survives-cut({link.links[0]})",
-                first_fault=SingleFault.of("lose-link", link.links),
+                first_fault=Step.of("lose-link", link.links),
                 expectation=Expectation.HOLDS if is_required else Expectation.OPEN,
             )
 
@@ -236,7 +250,8 @@ def _repeated(cluster: Cluster, fault: Fault, times: int) -> Promise:
     elif fault in {"crash", "isolation"} and has_both and count > 1:
         question = cluster.survival_question.format(cluster.node_fault)
         topic, rank = Topic(question, cluster.survival_answer, "a node crash or isolation"), 1
-    return replace(promise, topic=topic, topic_rank=rank)
+    recovery_name = f"comes-back-after-{fault}({times})" if faults.kinds[1:] else ""
+    return replace(promise, topic=topic, topic_rank=rank, recovery_name=recovery_name)
 
 
 def _any_two(cluster: Cluster) -> Promise:
@@ -245,7 +260,8 @@ def _any_two(cluster: Cluster) -> Promise:
     if cluster.witness:
         kinds.append("path")
     faults = Faults((tuple(kinds), tuple(kinds)), different=True)
-    return _promise(cluster, "survives-any-two-faults", "any two faults", faults)
+    promise = _promise(cluster, "survives-any-two-faults", "any two faults", faults)
+    return replace(promise, recovery_name="comes-back-after-any-two-faults")
 
 
 def _about_risk(cluster: Cluster, risk: Risk) -> Promise:

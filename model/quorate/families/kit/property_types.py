@@ -40,6 +40,16 @@ def recovery(faults: Iterable[str]) -> PropertyTypes:
     }
 
 
+AFTER_SEQUENCES: PropertyTypes = {
+    "comes-back-after-*": PropertyType(
+        tuple(f"comes-back-after-{fault}" for fault in ("crash", "site", "partition")),
+        promises=Promised.SERVICE_GIVEN_QUORUM,
+        why_uncompared=SEVERAL_FAULTS,
+    )
+}
+"""The properties that each service survives a sequence of faults."""
+
+
 def survival(
     fault: str = "", doubted_as: tuple[str, ...] | Independent = _BY_FAULTS, uncompared: str = ""
 ) -> PropertyType:

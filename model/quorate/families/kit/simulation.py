@@ -9,6 +9,7 @@ from typing import Any
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Step, Steps
 from quorate.checker.waits import Wait
 from quorate.families.kit.cluster import Cluster, Nodes, Risk
 from quorate.families.kit.exploration import (
@@ -25,14 +26,14 @@ from quorate.families.kit.partial.spec import PartialFaults
 from quorate.families.kit.placement.wording import open_placement
 from quorate.families.kit.runs import RunTable, named
 from quorate.families.kit.scenario import ask, listed, names_of
-from quorate.families.kit.situation import Situation
 from quorate.families.kit.spec import ClusterSpec, Node
 from quorate.families.kit.steps import (
-    AtOnce,
-    Step,
+    REPAIR_KINDS,
+    TakenStep,
     Undecided as Undecided,  # noqa: PLC0414
     UnknownStep,
     count_past,
+    crashed_by,
     numbers_of,
     read_step,
     read_steps,
@@ -50,6 +51,7 @@ START = "All nodes are up."
 _NOT_WATCHED = "no transient violation occurs, which quorate could not check because {}"
 _RECENT_WRITES = "Replication is asynchronous, so an unplanned failover can lose the latest writes."
 """Most specs deliver a write to all connected replicas at once, which hides this loss."""
+_ALREADY_DOWN = DataAnswer(DataLoss.UNKNOWN, "no node was serving before this fault")
 
 type Run = tuple[SpecState, ...]
 """The settled state at the start, and after each step."""
@@ -77,6 +79,16 @@ def _with_estimates(outcome: WhatIfOutcome, estimates: Sequence[WaitAndLoss]) ->
     )
 
 
+def _with_earlier(
+    loss: DataAnswer | None, earlier: Iterable[DataAnswer], *, has_served: bool
+) -> DataAnswer | None:
+    """Add the writes that earlier steps have lost. The formulas for a fault need a primary."""
+    answers = [answer for answer in earlier if answer.loss is DataLoss.RECENT_WRITES]
+    if loss:
+        answers.append(loss if has_served else DataAnswer.worst([loss, _ALREADY_DOWN]))
+    return DataAnswer.worst(answers) if answers else None
+
+
 @dataclass(frozen=True)
 class Simulation:
     """A what-if simulation of an `instance` of a `ClusterSpec`. `service` is as in `SpecFamily`,
@@ -85,7 +97,7 @@ class Simulation:
     `write` in `has_write`. `with_cuts` returns the instance for a further failure that leaves a
     partial partition. `hypothesis` says how a start differs from the roles in the files.
     Replication `is_asynchronous` if a write is acknowledged before a replica has it.
-    `estimate` gives the wait and the data loss after a single fault.
+    `estimate` gives the wait and the data loss after one fault.
     """
 
     instance: SpecInstance
@@ -98,21 +110,21 @@ class Simulation:
     is_asynchronous: bool = False
     estimate: Callable[[Incident], WaitAndLoss] = lambda _: (None, None)
 
-    def answer(self, loaded: Loaded[Any], texts: Sequence[str]) -> WhatIf:
+    def answer(self, loaded: Loaded[Any], given: Steps) -> WhatIf:
         """Simulate the steps and return all outcomes, or raise `Undecided`."""
-        titles, past = titles_of(texts, START), count_past(texts)
-        start = Step("", "", frozenset(), Situation.healthy(loaded.config))
-        steps = [start, *read_steps(texts, loaded.config)]
+        titles, past = titles_of(given, START), count_past(given)
+        start = TakenStep.at_start(loaded.config)
+        steps = [start, *read_steps(given, loaded.config)]
         stages = self._stages(steps)
         effects = [*map(self._effect, steps, [[], *stages], stages)]
-        lines, ends = course_of(texts, titles, effects[past:]), stages[-1]
+        lines, ends = course_of(given, titles, effects[past:]), stages[-1]
         if any(self._risks_writes(end.states[past:]) for end in ends):
             lines = [*lines, _RECENT_WRITES]
         unchecked = []
         # Only `availability` asks for faults at once, and it shows no violations.
-        if self.violations and texts and not any(isinstance(text, AtOnce) for text in texts):
+        if self.violations and given and not any(step.parts for step in given):
             try:
-                ends = self._attributed(ends, self._watched(stages[0], steps, numbers_of(texts)))
+                ends = self._attributed(ends, self._watched(stages[0], steps, numbers_of(given)))
             except Undecided as error:
                 unchecked.append(_NOT_WATCHED.format(error))
         notes = [f"This assumes that {text}." for text in unchecked]
@@ -121,26 +133,24 @@ class Simulation:
         outcomes: dict[object, WhatIfOutcome] = {}
         starts: dict[object, SpecState] = {}
         estimates: dict[object, list[WaitAndLoss]] = {}
-        is_one_fault = len(texts) == 1 and not past and steps[1].kind != "switchover"
-        incidents = [*self._incidents(loaded.config, stages[0], steps[1])] if is_one_fault else []
+        after_last = self._estimated(steps, stages)
         for end in ends:
-            outcome = self._outcome(loaded.config.name, texts, end.states[past:], notes)
+            outcome = self._outcome(loaded.config.name, given, end.states[past:], notes)
             key = outcome.summary, *outcome.details
             starts.setdefault(key, end.states[0])
             found = {v.kind: v for v in outcomes.get(key, outcome).violations} | {**end.violations}
             hypothesis = outcomes[key].hypothesis if key in outcomes else self._hypothesis(end)
             violations = tuple(found[kind] for kind in sorted(found))
             outcomes[key] = replace(outcome, violations=violations, hypothesis=hypothesis)
-            estimates.setdefault(key, []).extend(
-                self.estimate(incident) for incident in incidents if incident.after == end.last
-            )
+            state = graph_of(self.instance).key(end.last)
+            estimates.setdefault(key, []).extend(after_last.get(state, ()))
         restarts = (f"whether a supervisor restarts {s.service}" for s in steps if s.may_restart)
         depends_on = ["the order of events", *dict.fromkeys(restarts)]
         if any(state != ends[0].states[0] for state in starts.values()):
             depends_on.insert(0, "the initial roles")
         return WhatIf(
             loaded,
-            [text.strip() for text in texts],
+            given,
             [_with_estimates(outcomes[key], estimates[key]) for key in outcomes],
             depends_on=depends_on if len(outcomes) > 1 else [],
             course=lines,
@@ -150,7 +160,7 @@ class Simulation:
         )
 
     def estimates(
-        self, loaded: Loaded[Any], text: str, traits: Callable[[str], Hashable]
+        self, loaded: Loaded[Any], fault: Step, traits: Callable[[str], Hashable]
     ) -> WhatIf:
         """Return only the waits and losses after one fault, which is much quicker than `answer`.
 
@@ -158,7 +168,7 @@ class Simulation:
         outcomes may name other nodes than `answer` does.
         """
         cluster, explored = loaded.config, graph_of(self.instance).incidents
-        [step] = read_steps([text], cluster)
+        [step] = read_steps([fault], cluster)
         situation = step.after
         settings = [*(cluster.names if step.is_partial else map(traits, cluster.names))]
         classes = tuple(map(settings.index, settings))
@@ -166,32 +176,48 @@ class Simulation:
         sides = sorted(situation.networks, key=lambda side: (len(side), sorted(side)))
         groups = (situation.running, situation.isolated, step.nodes, *sides)
         fates = [tuple(name in group for group in groups) for name in cluster.names]
-        fault = step if step.is_partial else step.kind
+        effect = step if step.is_partial else step.kind
         cases = {}
         for number, (start, roles) in enumerate(starts_with_roles(self._explorer)):
             nodes = zip(classes, fates, map(roles.get, cluster.names), strict=True)
             # Only a family that declares symmetry vouches that the roles determine a start.
-            case = (fault, classes, *sorted(nodes), None if is_symmetric else number)
+            case = (effect, classes, *sorted(nodes), None if is_symmetric else number)
             if case not in explored:
-                explored[case] = [*self._incidents(cluster, [start], step)]
+                explored[case] = [*self._incidents([start], [TakenStep.at_start(cluster), step])]
             cases[case] = explored[case]
         outcomes = []
         for incident in chain(*cases.values()):
             running = [sorted(incident.serving)] if incident.serving else []
             outcome = WhatIfOutcome(running, "", (), {})
             outcomes.append(_with_estimates(outcome, [self.estimate(incident)]))
-        return WhatIf(loaded, [text], outcomes)
+        return WhatIf(loaded, (step.given,), outcomes)
+
+    def _estimated(
+        self, steps: Sequence[TakenStep], stages: Sequence[Sequence[Course]]
+    ) -> dict[object, list[WaitAndLoss]]:
+        """Return the waits and losses with which the last step can lead to each settled state."""
+        key, estimates = graph_of(self.instance).key, dict[object, list[WaitAndLoss]]()
+        for count, starts in enumerate(stages[:-1], 2):
+            earlier, estimates = estimates, {}
+            for incident in self._incidents(starts, steps[:count]):
+                is_fault = incident.step.kind not in {*REPAIR_KINDS, "switchover"}
+                wait, loss = self.estimate(incident) if is_fault else (None, None)
+                known = (loss for _, loss in earlier.get(key(incident.before), ()) if loss)
+                estimates.setdefault(key(incident.after), []).append(
+                    (wait, _with_earlier(loss, known, has_served=bool(incident.served)))
+                )
+        return estimates
 
     def _incidents(
-        self, cluster: Cluster, starts: Iterable[Course], step: Step
+        self, starts: Iterable[Course], steps: Sequence[TakenStep]
     ) -> Iterator[Incident]:
-        """Follow each start separately, because several can reach one state by different paths."""
+        """Take the last step from each start separately, since several can lead to one state."""
+        *earlier, step = steps
         for start in starts:
             served = self._reachable_servers(start.last)
-            for end in self._explorer.continued([start], Situation.healthy(cluster), step):
-                yield Incident(
-                    step, start.last, end.last, served, self._reachable_servers(end.last)
-                )
+            for end in self._explorer.continued([start], earlier[-1].after, step):
+                serving = self._reachable_servers(end.last)
+                yield Incident(step, start.last, end.last, served, serving, crashed_by(earlier))
 
     def _reachable_servers(self, state: SpecState) -> Nodes:
         return names_of(ask(self.instance, state, lambda r: (r.serving() & r.up) - r.isolated))
@@ -204,7 +230,7 @@ class Simulation:
     def _is_partial(self) -> bool:
         return issubclass(self.instance.spec, PartialFaults)
 
-    def _stages(self, steps: Sequence[Step]) -> list[list[Course]]:
+    def _stages(self, steps: Sequence[TakenStep]) -> list[list[Course]]:
         """Return one course to each settled state after each step. The first step is the start."""
         # A state keeps the first course that reaches it, so the start in the files comes first.
         stages = [sorted(self._explorer.start(), key=self._hypothesis)]
@@ -226,7 +252,7 @@ class Simulation:
         either = "; or ".join(names) if max(sizes.values()) > 1 else enumerated(names, "or")
         return f"{capital(self.service)}: {either}."
 
-    def _effect(self, step: Step, before: Sequence[Course], after: Sequence[Course]) -> str:
+    def _effect(self, step: TakenStep, before: Sequence[Course], after: Sequence[Course]) -> str:
         effect = self._alternatives([course.last for course in after])
         if step.kind != "switchover":
             return effect
@@ -234,12 +260,14 @@ class Simulation:
         if all(accepted):
             return effect
         why = "no other node can take over"
+        if step.drained:
+            why = f"{listed(step.drained)} does not lead, or no other node can take over"
         if step.nodes:
             why = f"{listed(step.nodes)} already leads or cannot take over"
         return f"Nothing changes {'if' if any(accepted) else 'because'} {why}. {effect}"
 
     def _watched(
-        self, start: Sequence[Course], steps: Sequence[Step], numbers: Sequence[int]
+        self, start: Sequence[Course], steps: Sequence[TakenStep], numbers: Sequence[int]
     ) -> list[Course]:
         """Follow the steps again while clients write, and record the step of each violation."""
         explorer = Explorer(self.instance, 2 * MOST_STATES, self.violations)
@@ -294,10 +322,8 @@ class Simulation:
         servers = self._servers(state)
         return f"{self.service}: {servers}" if servers else f"no node is {self.service}"
 
-    def _outcome(
-        self, cluster: str, texts: Sequence[str], run: Run, notes: Sequence[str]
-    ) -> WhatIfOutcome:
-        titles = titles_of(texts, START)
+    def _outcome(self, cluster: str, given: Steps, run: Run, notes: Sequence[str]) -> WhatIfOutcome:
+        titles = titles_of(given, START)
         last, table = run[-1], self.table(titles[-1:], run[-1:])
         summary, data = self._summary(last), table.rows[-1].data
         sides = [[node.name for node in side] for side in self._serving(last)]
@@ -321,7 +347,7 @@ class Simulation:
             summary,
             details,
             data,
-            pictured(partial(self.table, titles, run), texts, why, notes),
+            pictured(partial(self.table, titles, run), given, why, notes),
             [Service(cluster, nodes, summary, runs)],
             states=state.nodes,
             votes=state.votes,
@@ -332,13 +358,15 @@ class Simulation:
         found = ask(self.instance, state, self.violations) if self.violations else ()
         return any(violation.kind != "lost-write" for violation in found)
 
-    def _next_failure(self, cluster: Cluster, steps: Sequence[Step], ends: Sequence[Course]) -> str:
+    def _next_failure(
+        self, cluster: Cluster, steps: Sequence[TakenStep], ends: Sequence[Course]
+    ) -> str:
         """Describe which further failure causes an outage, unless the service may be down."""
         now = steps[-1].after
 
         def can_stop(risk: Risk) -> bool | None:
             try:
-                own, step = self, read_step(AtOnce.of(risk), cluster, now)
+                own, step = self, read_step(risk.fault, cluster, now)
                 if self._is_partial or not step.is_partial:
                     after = self._explorer.continued(ends, now, step)
                 elif self.with_cuts:

@@ -10,6 +10,7 @@ from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import FaultAction, Restrictable
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.model import Context
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.property_types import PropertyTypes, is_covered
@@ -54,7 +55,6 @@ from quorate.families.kit.spec_model import (
 )
 from quorate.families.kit.steps import read_steps
 from quorate.families.kit.supplement import KEYS, Table, supplemented
-from quorate.families.kit.takeovers import FromAnyStart
 from quorate.families.kit.what_if import starting
 from quorate.files.source import shown
 from quorate.report.text.what_if import Violation, WhatIf
@@ -68,6 +68,7 @@ OPEN_DOMAIN = "the files do not show which pods the scheduler places in this fai
 _DELAYED = "these steps can cause an outage, depending on their timing; quorate what-if shows how"
 _NO_PARTIAL_SPEC = "quorate does not model partial faults for this configuration"
 _OF_MACHINES = ("freeze", "stall-disk", "cut")
+_ORDERLY = {"reboot": "planned-stop"}
 _LAST = 100
 """The rank that places a check after all survival requirements."""
 
@@ -167,7 +168,7 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
     def _survival_doubt(self, config: C, faults: Faults) -> str:
         """Return why a proof would not count. Proofs leave out the `_delays` of given steps."""
         if faults.steps and self._delays(config):
-            answer = self._from_healthy(Loaded(self, config, ""), faults.steps, now=False)
+            answer = self._from_healthy(Loaded(self, config, ""), faults.sequence)
             if not all(outcome.running for outcome in answer.outcomes):
                 return _DELAYED
         return OPEN_DOMAIN if faults.risk and config.unplaced else ""
@@ -229,7 +230,7 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
     def _warns_of(self, config: C, link: Faults) -> bool:
         if dict(config.promises.partial).get("cut") == 0:
             return False
-        answer = self._from_healthy(Loaded(self, config, ""), steps_of(config, link), now=False)
+        answer = self._from_healthy(Loaded(self, config, ""), steps_of(config, link))
         return not all(outcome.running for outcome in answer.outcomes)
 
     @property
@@ -327,7 +328,9 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
         )
 
     def _survives(self, config: C, promise: Promise) -> Claim:
-        faults = promise.faults
+        # The specs have one kind of orderly stop, which nothing refuses.
+        kinds = (tuple(_ORDERLY.get(kind, kind) for kind in turn) for turn in promise.faults.kinds)
+        faults = replace(promise.faults, kinds=tuple(kinds))
         starts_with_crash = faults.kinds[:1] == (("crash",),)
         return self.claim(
             config,
@@ -407,9 +410,11 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
         scenario.validate()
         return scenario
 
-    def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        answer = partial(self._from_healthy, loaded, now=now)
-        return starting(loaded, loaded.config, steps, answer, now=now)
+    def what_if(
+        self, loaded: Loaded[Any], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
+    ) -> WhatIf:
+        answer = partial(self._from_healthy, loaded, now=now, detail=detail)
+        return starting(loaded, loaded.config, steps, answer, now=now, detail=detail)
 
     def wait(self, config: C, incident: Incident) -> Wait | None:
         """Return how long the timers delay the service after a fault that the cluster survives."""
@@ -443,13 +448,16 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
         """Yield the reasons why a write may be lost in a way that the spec does not show."""
         return (s.reason for s in config.unmodelled if s.only_spoils and NO_LOST_WRITE in s.claims)
 
-    def _from_healthy(self, loaded: Loaded[C], texts: Sequence[str], *, now: bool) -> WhatIf:
+    def _from_healthy(
+        self, loaded: Loaded[C], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
+    ) -> WhatIf:
         config = loaded.config
-        read_steps(texts, config)
+        read_steps(steps, config)
         if reasons := [s.told() for s in config.unmodelled if not s.only_spoils]:
-            return WhatIf(loaded, texts, reason=reasons[0])
-        scenario = ClusterScenario(type(self), config, Faults(steps=tuple(texts)))
-        is_any_start = len(texts) == 1 and isinstance(texts[0], FromAnyStart)
+            return WhatIf(loaded, steps, reason=reasons[0])
+        faults = Faults(steps=tuple(step.text for step in steps), given=steps)
+        scenario = ClusterScenario(type(self), config, faults)
+        is_any_start = detail is Detail.ESTIMATE and len(steps) == 1
         present, roles = ({}, ()) if is_any_start else self.present(config, now=now)
 
         def with_partial_faults() -> SpecInstance:
@@ -461,7 +469,7 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
         elif has_spec:
             instance = with_partial_faults()
         else:
-            return WhatIf(loaded, texts, reason=_NO_PARTIAL_SPEC)
+            return WhatIf(loaded, steps, reason=_NO_PARTIAL_SPEC)
         simulation = Simulation(
             instance,
             self.service,
@@ -476,14 +484,14 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
         assumptions = [*roles, *(c.what for c in config.conditions), *scenario.settling()]
         try:
             if is_any_start:
-                answer = simulation.estimates(loaded, texts[0], partial(self._traits, config))
+                answer = simulation.estimates(loaded, steps[0], partial(self._traits, config))
             else:
-                answer = simulation.answer(loaded, texts)
+                answer = simulation.answer(loaded, steps)
         except Undecided as error:
-            return WhatIf(loaded, texts, reason=str(error))
+            return WhatIf(loaded, steps, reason=str(error))
         answer = replace(answer, assumptions=[*answer.assumptions, *assumptions])
         answer = answer.provided(*(condition.what for condition in config.conditions))
-        if texts and self._watcher() and (reason := next(self._unmodelled_losses(config), "")):
+        if steps and self._watcher() and (reason := next(self._unmodelled_losses(config), "")):
             line = f"A lost write cannot be ruled out: {reason}."
             answer = replace(answer, course=[*answer.course, line])
             answer = answer.provided("no setting that quorate does not model loses a write")
@@ -523,7 +531,7 @@ class ClusterScenario(SpecScenario, Restrictable):
 
     def settling(self) -> Iterator[str]:
         """Yield the assumptions of a scenario with counted faults or given steps."""
-        kinds, steps = self.faults.kinds, read_steps(self.faults.steps, self.subject)
+        kinds, steps = self.faults.kinds, read_steps(self.faults.sequence, self.subject)
         counted, partial = counted_kind(self.faults), partial_kinds(self.subject, self.faults)
         if counted == ROLLING_RESTART:
             yield "the cluster settles after each shutdown and each start, and nothing else fails"

@@ -9,6 +9,7 @@ from typing import Any, get_args
 import z3
 
 from quorate.checker.deciding.portfolio import Engines, quick_engines
+from quorate.checker.faults import Steps
 from quorate.checker.specs.model import for_some
 from quorate.errors import InputError
 from quorate.families.kit import spec
@@ -53,7 +54,7 @@ def problem_of(
     if faults.are_any:
         return SpecProblem((spec.AnyFaults, own), sizes, constants)
     if faults.steps:
-        constants |= step_constants(cluster, faults.steps)
+        constants |= step_constants(cluster, faults.sequence)
         return SpecProblem((spec.GivenSteps, own), sizes, constants)
     if faults == DRAINS:
         return drained(SpecProblem((own,), sizes, constants), cluster)
@@ -80,10 +81,10 @@ def problem_of(
     return placed(counted, cluster) if cluster.has_placement else counted
 
 
-def step_constants(cluster: Cluster, texts: Sequence[str]) -> dict[str, Any]:
-    after = [Situation.healthy(cluster), *(step.after for step in read_steps(texts, cluster))]
+def step_constants(cluster: Cluster, steps: Steps) -> dict[str, Any]:
+    after = [Situation.healthy(cluster), *(step.after for step in read_steps(steps, cluster))]
     return {
-        "turns": len(texts),
+        "turns": len(steps),
         "up_after": {turn: set(now.running) for turn, now in enumerate(after)},
         "isolated_after": {turn: set(now.isolated) for turn, now in enumerate(after)},
         "partition_after": {

@@ -5,8 +5,10 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from itertools import accumulate, product
+from typing import Self
 
-from quorate.families.kit.cluster import Cluster, FaultSupport, Nodes, Now, Risk
+from quorate.checker.faults import Step, Steps, steps_in
+from quorate.families.kit.cluster import Cluster, FaultSupport, Nodes, Now
 from quorate.families.kit.names import StepError, bare, names_in, nearest
 from quorate.families.kit.situation import Situation, divided, with_networks
 from quorate.text import enumerated, written
@@ -29,6 +31,11 @@ MOVE_KINDS = ("move", "force-move")
 STEP_KINDS = (*_WITH_NAMES, *_WITHOUT_NAMES, *_OF_LINKS, *PARTIAL_KINDS, *OWN_KINDS, *MOVE_KINDS)
 START_PROGRAM = "start-program"
 """The kind of the step `start PROGRAM on A`."""
+REPAIR_KINDS = {
+    *("start", START_PROGRAM, "heal", "thaw", "end-standby", "end-maintenance"),
+    *("repair-witness", "repair-link", "repair-disk"),
+}
+"""The steps that end a fault, and so have no wait."""
 _ON_NODES = r"(?is)({program})\s+on\s+(.*?\S)(,?\s+for\s+good)?"
 _WORD, _WORDS = r"\S+", r".*\S"
 SYNONYMS = {
@@ -55,19 +62,25 @@ class UnknownStep(StepError):
 
 
 @dataclass(frozen=True)
-class Step:
-    """A parsed step, with the `nodes` (also by site) or the `service` that it names.
+class TakenStep:
+    """A `given` step in one cluster, with the `nodes` (also by site) or the `service` it names.
 
     The `service` of `kill` and `START_PROGRAM` is the program. If the step `may_restart`, a
     supervisor may or may not start the killed program again.
     """
 
-    text: str
+    given: Step
     kind: str
     nodes: Nodes
     after: Situation
     service: str = field(default="", kw_only=True)
     may_restart: bool = field(default=False, kw_only=True)
+    drained: Nodes = field(default=frozenset(), kw_only=True)
+    """If the step is a switchover that happens only if one of some nodes leads, those nodes."""
+
+    @classmethod
+    def at_start(cls, cluster: Cluster) -> Self:
+        return cls(Step(""), "", frozenset(), Situation.healthy(cluster))
 
     @property
     def is_partial(self) -> bool:
@@ -75,120 +88,93 @@ class Step:
         return self.kind in {*PARTIAL_KINDS, START_PROGRAM} or bool(self.after.cuts)
 
 
-class Past(str):
-    """A step that leads to what a status shows. It is not one of the user's, and has no number."""
-
-    __slots__ = ()
-
-
-class Half(str):
-    """The shutdown or the start of a `reboot`. Both have its number."""
-
-    __slots__ = ("reboot",)
-    reboot: str
-
-    @property
-    def is_second(self) -> bool:
-        return self.startswith("start ")
-
-
-class AtOnce(str):
-    """A step in which all of a `risk` fails at once."""
-
-    __slots__ = ("risk",)
-    risk: Risk
-
-    @classmethod
-    def of(cls, risk: Risk) -> AtOnce:
-        step = cls(risk.name)
-        step.risk = risk
-        return step
-
-
 def word_and_rest(text: str) -> tuple[str, str]:
     word, rest = [*text.split(maxsplit=1), "", ""][:2]
     return word, rest.strip()
 
 
-def with_halves(texts: Iterable[str]) -> Iterator[str]:
+def with_halves(steps: Iterable[Step]) -> Iterator[Step]:
     """Yield each reboot as a shutdown and a start, so that the answer shows the time between."""
-    for text in texts:
-        word, rest = word_and_rest(text)
-        if SYNONYMS.get(bare(word), bare(word)) != "reboot" or isinstance(text, AtOnce):
-            yield text
+    for step in steps:
+        word, rest = word_and_rest(step.text)
+        if step.parts or SYNONYMS.get(bare(word), bare(word)) != "reboot":
+            yield step
             continue
-        for half in (Half(f"shutdown {rest}"), Half(f"start {rest}")):
-            half.reboot = text.strip()
-            yield half
+        for kind in ("shutdown", "start"):
+            yield replace(Step.from_text(f"{kind} {rest}"), reboot=step.text)
 
 
-def numbers_of(texts: Sequence[str]) -> list[int]:
-    """Return the step numbers that users see, with 0 for `Past` steps."""
-    return [*accumulate(int(not (isinstance(t, Past) or _is_second_half(t))) for t in texts)]
+def numbers_of(steps: Steps) -> list[int]:
+    """Return the step numbers that users see, with 0 for past steps."""
+    return [*accumulate(int(not (step.is_past or _ends_reboot(step))) for step in steps)]
 
 
-def _is_second_half(text: str) -> bool:
-    return isinstance(text, Half) and text.is_second
+def _ends_reboot(step: Step) -> bool:
+    return bool(step.reboot) and step.kind == "start"
 
 
-def title_of(text: str) -> str:
-    if isinstance(text, Half):
-        return f"{written(text.reboot)} ({'up again' if text.is_second else 'down'})"
-    return written(text.strip())
+def title_of(step: Step) -> str:
+    if step.reboot:
+        return f"{written(step.reboot)} ({'up again' if _ends_reboot(step) else 'down'})"
+    return written(step.text)
 
 
-def count_past(texts: Sequence[str]) -> int:
-    return sum(isinstance(text, Past) for text in texts)
+def count_past(steps: Steps) -> int:
+    return sum(step.is_past for step in steps)
 
 
-def titles_of(texts: Sequence[str], healthy: str) -> list[str]:
+def titles_of(steps: Steps, healthy: str) -> list[str]:
     """Return the titles of the initial state and of each of the user's steps."""
-    past = count_past(texts)
-    start = (
-        f"Current state, modelled as {written(' and '.join(texts[:past]))}." if past else healthy
-    )
-    return [start, *(f"{title_of(text)}." for text in texts[past:])]
+    past = " and ".join(step.text for step in steps if step.is_past)
+    start = f"Current state, modelled as {written(past)}." if past else healthy
+    return [start, *(f"{title_of(step)}." for step in steps if not step.is_past)]
 
 
-def steps_until_now(cluster: Cluster) -> list[str]:
+def steps_until_now(cluster: Cluster) -> Steps:
     """The steps from a healthy cluster to what its status shows."""
-    now, steps = cluster.now or Now(), []
+    now, texts = cluster.now or Now(), []
     if now.down:
-        steps.append(f"crash {','.join(now.down)}")
+        texts.append(f"crash {','.join(now.down)}")
     if now.witness_is_down and cluster.witness and cluster.witness.on_node not in now.down:
-        steps.append("lose-witness")
-    return [*map(Past, steps)]
+        texts.append("lose-witness")
+    return tuple(replace(step, is_past=True) for step in steps_in(texts))
 
 
-def follow[T](texts: Sequence[str], start: T, take: Callable[[T, str], T]) -> list[T]:
+def follow[T](steps: Steps, start: T, take: Callable[[T, Step], T]) -> list[T]:
     """Apply `take` to each step in turn, and return the state after each step.
 
     Raises `StepError` for too many steps, and adds the step's number and text to errors from
     `take`.
     """
-    numbers = numbers_of(texts)
+    numbers = numbers_of(steps)
     if (count := max(numbers, default=0)) > MOST_STEPS:
         reason = f"{count} steps exceed the limit of {MOST_STEPS}"
         raise StepError(f"{reason}; use fewer", MOST_STEPS)
     states = [start]
-    for index, text in enumerate(texts):
+    for index, (number, step) in enumerate(zip(numbers, steps, strict=True)):
         try:
-            states.append(take(states[-1], text if isinstance(text, AtOnce) else text.strip()))
+            states.append(take(states[-1], step))
         except StepError as error:
-            step = (
-                f"step {numbers[index]}"
-                if numbers[index]
-                else "the step that leads to the current state"
-            )
-            given = text.reboot if isinstance(text, Half) else text
-            raise type(error)(f"{step}, {written(given[:200])!r}: {error}", index) from None
+            where = f"step {number}" if number else "the step that leads to the current state"
+            text = step.reboot or step.text
+            raise type(error)(f"{where}, {written(text[:200])!r}: {error}", index) from None
     return states[1:]
 
 
-def read_steps(texts: Sequence[str], cluster: Cluster) -> list[Step]:
-    """Parse the steps, raising `StepError` for the first invalid or impossible one."""
-    start = Step("", "", frozenset(), Situation.healthy(cluster))
-    return follow(texts, start, lambda last, text: read_step(text, cluster, last.after))
+def read_steps(steps: Iterable[Step | str], cluster: Cluster) -> list[TakenStep]:
+    """Take the steps in turn, raising `StepError` for the first invalid or impossible one."""
+    start = TakenStep.at_start(cluster)
+    return follow(steps_in(steps), start, lambda last, step: read_step(step, cluster, last.after))
+
+
+def crashed_by(steps: Iterable[TakenStep]) -> Nodes:
+    """Return the nodes that have crashed and are still down, and so may have lost their data."""
+    crashed = frozenset[str]()
+    for step in steps:
+        if step.kind in {"crash", "lose-site"}:
+            crashed |= step.nodes
+        crashed -= step.after.running
+    return crashed
 
 
 def duration_in(step: str) -> re.Match[str] | None:
@@ -212,12 +198,12 @@ def why_not_required(texts: Sequence[str], error: StepError) -> str:
 
 
 def read_step(
-    text: str,
+    given: Step,
     cluster: Cluster,
     before: Situation,
     own: Collection[str] = (),
     support: FaultSupport | None = None,
-) -> Step:
+) -> TakenStep:
     """Parse one step, and apply it to the situation `before`.
 
     `own` has the kinds of steps that the family follows itself, among `OWN_KINDS` or others. They
@@ -225,11 +211,12 @@ def read_step(
     cluster's `fault_support`.
     """
     support = support or cluster.fault_support
-    if isinstance(text, AtOnce):
-        after = after_risk(cluster, text.risk, before, support)
-        return Step(text, "crash", before.running - after.running, after)
+    if given.parts:
+        after = _after_risk(cluster, given, before)
+        _refuse_cuts(after, support)
+        return TakenStep(given, "crash", before.running - after.running, after)
     kinds = [*dict.fromkeys((*STEP_KINDS, *own))]
-    kind, rest = kind_and_rest(text, kinds, cluster.names[0], cluster.witness_name)
+    kind, rest = kind_and_rest(given.text, kinds, cluster.names[0], cluster.witness_name)
     if kind in MOVE_KINDS and kind not in own:
         reason = "quorate models moves only for Windows roles"
         if "switchover" in support.kinds:
@@ -237,12 +224,15 @@ def read_step(
         elif "standby" in own:
             reason += '; to move all services off a node, write "standby NODE"'
         raise UnknownStep(reason)
+    if kind in {"standby", "maintenance"} and kind not in own and "switchover" in support.kinds:
+        drained = _plain_step(given, kind, cluster, before, [kind]).nodes
+        return TakenStep(given, "switchover", frozenset(), before, drained=drained)
     if kind == "start" and support.programs and names_program(rest, cluster.names):
         kind = START_PROGRAM
     if kind in {*PARTIAL_KINDS, START_PROGRAM} and kind not in own:
-        step = _partial_step(text, kind, cluster, before, support)
+        step = _partial_step(given, kind, cluster, before, support)
     else:
-        step = _plain_step(text, kind, cluster, before, own)
+        step = _plain_step(given, kind, cluster, before, own)
     if step.after == before and kind not in {*own, "switchover"}:
         raise StepError("this step changes nothing; remove the step")
     _refuse_cuts(step.after, support)
@@ -250,15 +240,15 @@ def read_step(
 
 
 def _plain_step(
-    text: str, kind: str, cluster: Cluster, before: Situation, own: Collection[str]
-) -> Step:
-    word, rest = word_and_rest(text)
+    given: Step, kind: str, cluster: Cluster, before: Situation, own: Collection[str]
+) -> TakenStep:
+    word, rest = word_and_rest(given.text)
     if kind in OWN_KINDS and kind not in own:
         remedy = "; write a shutdown and a start" if kind == "reboot" else ""
         remedy = f"; {PAUSE}" if bare(word) == "pause" else remedy
         raise UnknownStep(f"quorate does not model this step here{remedy}")
     if kind == "fail":
-        return Step(text, kind, frozenset(), before, service=rest)
+        return TakenStep(given, kind, frozenset(), before, service=rest)
     if kind == "lose-site":
         nodes, after = _site_loss(rest, cluster, before)
     elif kind in _OF_LINKS:
@@ -276,22 +266,22 @@ def _plain_step(
             refuse(nodes & before.frozen, "is frozen; thaw it or crash it first")
         if kind in own:
             refuse(nodes - before.running, "is down; start it first")
-            return Step(text, kind, nodes, before)
+            return TakenStep(given, kind, nodes, before)
         check_commas(sides, kind)
         after = _after(kind, sides, cluster, before)
-    return Step(text, kind, nodes, after)
+    return TakenStep(given, kind, nodes, after)
 
 
 def _partial_step(
-    text: str, kind: str, cluster: Cluster, before: Situation, support: FaultSupport
-) -> Step:
-    _, rest = word_and_rest(text)
+    given: Step, kind: str, cluster: Cluster, before: Situation, support: FaultSupport
+) -> TakenStep:
+    _, rest = word_and_rest(given.text)
     if PARTIAL_KINDS.get(kind, "kill") not in support.kinds:
         raise UnknownStep("quorate does not model this step here")
     if kind == "cut":
-        return Step(text, kind, *_cut(rest, cluster, before))
+        return TakenStep(given, kind, *_cut(rest, cluster, before))
     if kind in {"kill", START_PROGRAM}:
-        return _program_step(text, kind, cluster, before, support)
+        return _program_step(given, kind, cluster, before, support)
     among, otherwise = {
         "freeze": (before.running - before.frozen, "is already frozen; remove the step"),
         "thaw": (before.frozen, "is not frozen; freeze it first"),
@@ -308,10 +298,10 @@ def _partial_step(
     if kind == "switchover":
         if len(nodes) > 1:
             raise StepError("switchover takes at most one node; name the new leader")
-        return Step(text, kind, nodes, before)
+        return TakenStep(given, kind, nodes, before)
     if PARTIAL_KINDS[kind] == "freeze":
-        return Step(text, kind, nodes, replace(before, frozen=before.frozen ^ nodes))
-    return Step(text, kind, nodes, replace(before, stalled=before.stalled ^ nodes))
+        return TakenStep(given, kind, nodes, replace(before, frozen=before.frozen ^ nodes))
+    return TakenStep(given, kind, nodes, replace(before, stalled=before.stalled ^ nodes))
 
 
 def _nodes_in(text: str, cluster: Cluster, among: Nodes) -> Nodes:
@@ -337,11 +327,11 @@ def _cut(text: str, cluster: Cluster, before: Situation) -> tuple[Nodes, Situati
 
 
 def _program_step(
-    text: str, kind: str, cluster: Cluster, before: Situation, support: FaultSupport
-) -> Step:
+    given: Step, kind: str, cluster: Cluster, before: Situation, support: FaultSupport
+) -> TakenStep:
     programs = [name for name, hosts in support.programs.items() if hosts]
     choice = enumerated(programs, "or")
-    typed, on, for_good = program_in(text, choice)
+    typed, on, for_good = program_in(given.text, choice)
     spellings = {**support.aliases, **{name: name for name in programs}}
     program = next((spellings[name] for name in spellings if bare(name) == bare(typed)), "")
     if program not in programs:
@@ -359,7 +349,7 @@ def _program_step(
         refuse(nodes - dead, f"is already running {program}; kill {program} on it first")
     after = replace(before, killed=before.killed ^ {(program, node) for node in nodes})
     may_restart = kind == "kill" and not for_good and program not in support.unsupervised
-    return Step(text, kind, nodes, after, service=program, may_restart=may_restart)
+    return TakenStep(given, kind, nodes, after, service=program, may_restart=may_restart)
 
 
 # The grammar of steps, which the Windows family also uses.
@@ -462,22 +452,18 @@ def service_in(text: str, known: Sequence[str], what: str) -> str:
     return first
 
 
-def after_risk(
-    cluster: Cluster, risk: Risk, before: Situation, support: FaultSupport | None = None
-) -> Situation:
-    """Return the situation after a failure domain fails, or raise `UnknownStep`."""
-    witness, paths = cluster.witness, frozenset(risk.paths)
-    in_lost_site = bool(witness and not witness.on_node and witness.site in risk.sites)
+def _after_risk(cluster: Cluster, risk: Step, before: Situation) -> Situation:
+    witness, sites = cluster.witness, risk.hit_by("lose-site")
+    in_lost_site = bool(witness and not witness.on_node and witness.site in sites)
+    takes_witness = in_lost_site or Step("lose-witness") in risk.parts
     after = replace(
         before,
-        running=before.running - cluster.nodes_in(*risk.sites) - {*risk.nodes},
-        witness_is_down=before.witness_is_down or risk.witness or in_lost_site,
-        failed_links=before.failed_links.union(risk.links),
-        splits=(*before.splits, ((), paths)),
+        running=before.running - cluster.nodes_in(*sites) - {*risk.hit_by("crash")},
+        witness_is_down=before.witness_is_down or takes_witness,
+        failed_links=before.failed_links.union(risk.hit_by("lose-link")),
+        splits=(*before.splits, ((), frozenset(risk.hit_by("lose-path")))),
     )
-    after = with_networks(cluster, after)
-    _refuse_cuts(after, support or cluster.fault_support)
-    return after
+    return with_networks(cluster, after)
 
 
 def _refuse_cuts(situation: Situation, support: FaultSupport) -> None:

@@ -7,16 +7,15 @@ from typing import Any
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Loaded
-from quorate.checker.faults import TWO_SIDED, SingleFault
+from quorate.checker.faults import TWO_SIDED, Detail, Step
 from quorate.checker.layout import Layout
 from quorate.checker.takeovers import Recovery, Takeover
 from quorate.checker.waits import Wait
 from quorate.errors import InputError
 from quorate.families.kit import promises
 from quorate.families.kit.cluster import Cluster
-from quorate.families.kit.steps import AtOnce
 from quorate.report.faults import Answers, Fault, single_faults
-from quorate.report.text.what_if import FinalStep, Simulator, WhatIf
+from quorate.report.text.what_if import Simulator, WhatIf
 from quorate.report.topology import hosts_of
 from quorate.text import written
 
@@ -25,16 +24,6 @@ MOST_PARTITIONED = 7
 
 NO_TIMERS = Wait(unknown="quorate does not know the timers for this fault")
 NO_DATA = {"": DataAnswer(DataLoss.UNKNOWN, "the files do not show where the data is")}
-
-
-class FromAnyStart(FinalStep):
-    """A fault that finds the services wherever they can be, and not only as the files show."""
-
-    __slots__ = ()
-
-
-class _RiskFromAnyStart(AtOnce, FromAnyStart):
-    __slots__ = ()
 
 
 def takeovers(
@@ -49,7 +38,7 @@ def takeovers(
     if not isinstance(loaded.family, Simulator):
         return
     doubts = WhatIf(loaded, ()).with_doubts()
-    for step, takeover in _questions(cluster, layout):
+    for takeover in _questions(cluster, layout):
         if required_only and takeover.recovery is Recovery.NOT_REQUIRED:
             continue
         if doubts.reason:
@@ -57,70 +46,68 @@ def takeovers(
         elif known := shortcut(takeover):
             yield replace(known, conditions=tuple(doubts.conditions))
         else:
-            yield answered(takeover, _asked(loaded, step))
+            yield answered(takeover, _asked(loaded, takeover.fault, Detail.ESTIMATE))
 
 
 def further_takeovers(loaded: Loaded[Any], layout: Layout, kind: str) -> Iterator[Takeover]:
     """Simulate each step of one kind in full, because these can also lose a write on the way."""
     if not isinstance(loaded.family, Simulator) or layout.caveat:
         return
-    for step, fault in _faults_of_kind(layout, kind).items():
-        quick, full = (_asked(loaded, mode(step)) for mode in (FromAnyStart, FinalStep))
+    for fault in _faults_of_kind(layout, kind):
+        quick, full = (
+            _asked(loaded, fault, detail) for detail in (Detail.ESTIMATE, Detail.OUTCOMES)
+        )
         both = replace(full, outcomes=[*quick.outcomes, *full.outcomes])
-        yield answered(Takeover.of_step(fault, step), quick if quick.reason else both)
+        yield answered(Takeover.of_step(fault), quick if quick.reason else both)
 
 
-def _faults_of_kind(layout: Layout, kind: str) -> dict[str, SingleFault]:
-    """Return the faults by their steps. The `kind` may also be a whole step that a user wrote."""
+def _faults_of_kind(layout: Layout, kind: str) -> list[Step]:
+    """Return the faults of a kind. The `kind` may also be a whole step that a user wrote."""
     if " " in kind:
-        return {kind: SingleFault.from_text(kind)}
+        return [Step.from_text(kind)]
     hosts = {host.name: host.names for host in hosts_of(layout)}
     if kind not in TWO_SIDED:
         kind = "shutdown" if kind in {"reboot", "stop"} else kind
-        return {f.step: f.single for f in single_faults(layout) if f.single.kind == kind}
+        return [*dict.fromkeys(f.single for f in single_faults(layout) if f.single.kind == kind)]
     if len(hosts) > MOST_PARTITIONED:
-        return {}
+        return []
     pairs: Iterable[tuple[Iterable[str], Iterable[str]]] = combinations(([h] for h in hosts), 2)
     if kind == "partition":
         others = [*hosts][1:]
         sides = (side for size in range(1, len(hosts)) for side in combinations(others, size))
         pairs = ((side, {*hosts} - {*side}) for side in sides)
-    return {
-        str(SingleFault.of(kind, *pair)): SingleFault.of(
-            kind, *((node for host in side for node in hosts[host]) for side in pair)
-        )
-        for pair in pairs
-    }
+    faults = []
+    for pair in pairs:
+        ends = ([node for host in side for node in hosts[host]] for side in pair)
+        faults.append(Step.of(kind, *ends).spelled(str(Step.of(kind, *pair))))
+    return faults
 
 
-def _asked(loaded: Loaded[Any], step: str) -> WhatIf:
+def _asked(loaded: Loaded[Any], step: Step, detail: Detail) -> WhatIf:
     assert isinstance(loaded.family, Simulator)
     try:
-        return loaded.family.what_if(loaded, [step], now=False).with_doubts()
+        return loaded.family.what_if(loaded, (step,), detail=detail).with_doubts()
     except InputError as error:
-        return WhatIf(loaded, [step], reason=error.reason)
+        return WhatIf(loaded, (step,), reason=error.reason)
 
 
 def storage_loss(name: str, users: Sequence[str]) -> Takeover:
     """Describe the loss of a storage outside the cluster, which stops its `users`."""
-    fault, title = SingleFault.of("lose-storage", [name]), f"Storage {written(name)} fails"
+    fault, title = Step.of("lose-storage", [name]), f"Storage {written(name)} fails"
     loss = DataAnswer(DataLoss.UNKNOWN, "the files do not show whether the storage is replicated")
-    takeover = Takeover.of(fault, str(fault), title, Recovery.NOT_REQUIRED, Wait())
+    takeover = Takeover(fault, title, Recovery.NOT_REQUIRED, Wait())
     return replace(takeover, outages=(*users,), losses=dict.fromkeys(users, loss))
 
 
-def _questions(cluster: Cluster, layout: Layout) -> Iterator[tuple[str, Takeover]]:
-    """Yield the step for each fault, with a `Takeover` that has no answers yet."""
+def _questions(cluster: Cluster, layout: Layout) -> Iterator[Takeover]:
+    """Yield a `Takeover` for each fault, without its answers."""
     faults = {f.step: f for f in single_faults(layout) if f.kind == "link" or not f.is_partial}
-    for step, fault in faults.items():
-        recovery = _recovery(cluster, fault)
-        yield FromAnyStart(step), Takeover.of(fault.single, step, fault.title, recovery, NO_TIMERS)
+    for fault in faults.values():
+        yield Takeover(fault.single, fault.title, _recovery(cluster, fault), NO_TIMERS)
     required = {promise.faults.risk for promise in promises.promised(cluster)}
     for risk in cluster.risks:
         recovery = Recovery.AUTOMATIC if risk.name in required else Recovery.NOT_REQUIRED
-        title = f"{written(risk.name)} fails"
-        takeover = Takeover.of(risk.fault, risk.name, title, recovery, NO_TIMERS)
-        yield _RiskFromAnyStart.of(risk), takeover
+        yield Takeover(risk.fault, f"{written(risk.name)} fails", recovery, NO_TIMERS)
 
 
 def _recovery(cluster: Cluster, fault: Fault) -> Recovery:
@@ -145,7 +132,7 @@ def with_simulated(estimated: Sequence[Takeover], answers: Answers) -> list[Take
     for faults, answer in answers.items():
         if len(faults) == 1 and isinstance(answer, WhatIf):
             [fault] = faults
-            takeover = by_step.get(fault.step) or Takeover.of_step(fault.single, fault.step)
+            takeover = by_step.get(fault.step) or Takeover.of_step(fault.single)
             simulated.append(answered(takeover, answer))
     return [*estimated, *simulated]
 

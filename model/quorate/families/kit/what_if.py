@@ -6,6 +6,7 @@ from itertools import groupby
 from typing import Any
 
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail, Step, Steps
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.kit.cluster import Cluster, Risk
@@ -14,7 +15,6 @@ from quorate.families.kit.steps import (
     MOST_STEPS,
     PAUSE,
     SLOW_REBOOT,
-    AtOnce,
     Undecided,
     UnknownStep,
     numbers_of,
@@ -22,10 +22,10 @@ from quorate.families.kit.steps import (
     with_halves,
     word_and_rest,
 )
-from quorate.report.text.what_if import FinalStep, WhatIf
+from quorate.report.text.what_if import WhatIf
 from quorate.text import LISTED, abridged, enumerated, written
 
-type Answer = Callable[[Sequence[str]], WhatIf]
+type Answer = Callable[[Steps], WhatIf]
 
 MOST_FOR_NEXT_FAILURE = 16
 """The maximum number of nodes for `next_failure`, which runs one simulation per node."""
@@ -35,10 +35,11 @@ _AFTER_STEPS = "after these steps, "
 def starting(
     loaded: Loaded[Any],
     cluster: Cluster,
-    texts: Sequence[str],
+    steps: Steps,
     answer: Answer,
     *,
     now: bool,
+    detail: Detail,
     follows_reboots: bool = False,
 ) -> WhatIf:
     """Answer a what-if, starting from a healthy cluster or, with `now`, from its current state.
@@ -53,25 +54,23 @@ def starting(
             f"the files do not show which nodes are down; add {cluster.status_name}, or omit --now"
         )
         raise InputError(reason, loaded.source)
-    first, own = steps_until_now(cluster), [*(texts if follows_reboots else with_halves(texts))]
+    first, own = steps_until_now(cluster), steps if follows_reboots else (*with_halves(steps),)
 
-    def after(past: Sequence[str]) -> WhatIf:
-        result = replace(_answered(loaded, answer, [*past, *own]), steps=[*map(str.strip, texts)])
-        # Only `availability` asks for faults at once, and it shows no further failure.
-        is_final = any(isinstance(text, AtOnce | FinalStep) for text in texts)
-        if result.find_next_failure and not is_final:
+    def after(past: Steps) -> WhatIf:
+        result = replace(_answered(loaded, answer, past + own), steps=steps)
+        if result.find_next_failure and detail is Detail.FULL:
             sentence = result.find_next_failure()
-            if not texts:
+            if not steps:
                 sentence = sentence.removeprefix(_AFTER_STEPS)
             result = replace(result, next_failure=sentence, find_next_failure=None)
-        if not result.reason and any(bare(word_and_rest(text)[0]) == "pause" for text in texts):
+        if not result.reason and any(bare(word_and_rest(s.text)[0]) == "pause" for s in steps):
             result = replace(result, course=[*result.course, f"Note: {PAUSE}."])
-        if result.reason or len(own) == len(texts):
+        if result.reason or len(own) == len(steps):
             return result
         return replace(result, assumptions=[*result.assumptions, SLOW_REBOOT])
 
     if not now:
-        result = after([])
+        result = after(())
         if not (first or (cluster.now and cluster.now.doubt)) or result.reason:
             return result
         shown = "; ".join(note.text for note in loaded.notes if note.kind is NoteKind.NOW)
@@ -82,29 +81,29 @@ def starting(
         )
         return replace(result, course=[line, *result.course])
     if cluster.now and cluster.now.doubt:
-        return WhatIf(loaded, texts, reason=cluster.now.doubt)
+        return WhatIf(loaded, steps, reason=cluster.now.doubt)
     result = after(first)
     if not first or result.reason:
         return result
-    steps = enumerated([f'"{written(step)}"' for step in first])
+    listed = enumerated([f'"{written(step.text)}"' for step in first])
     assumed = (
-        f"members missing from the status output are down rather than isolated, as after {steps}"
+        f"members missing from the status output are down rather than isolated, as after {listed}"
     )
     return result.provided(assumed)
 
 
-def _answered(loaded: Loaded[Any], answer: Answer, texts: Sequence[str]) -> WhatIf:
+def _answered(loaded: Loaded[Any], answer: Answer, steps: Steps) -> WhatIf:
     try:
-        return answer(texts)
+        return answer(steps)
     except (Undecided, UnknownStep) as error:
-        return WhatIf(loaded, texts, reason=str(error))
+        return WhatIf(loaded, steps, reason=str(error))
     except StepError as error:
         raise InputError(str(error)) from None
 
 
-def course_of(texts: Sequence[str], titles: Sequence[str], effects: Sequence[str]) -> list[str]:
+def course_of(steps: Steps, titles: Sequence[str], effects: Sequence[str]) -> list[str]:
     """Return a line for the start and for each of the user's steps."""
-    labels = ["Start:", *(f"{number}." for number in numbers_of(texts) if number)]
+    labels = ["Start:", *(f"{number}." for number in numbers_of(steps) if number)]
     return [" ".join(parts) for parts in zip(labels, titles, effects, strict=True)]
 
 
@@ -118,8 +117,8 @@ def losses_of(cluster: Cluster) -> dict[str, Risk]:
     return losses
 
 
-def loss_step(what: str, risk: Risk) -> AtOnce:
-    return AtOnce.of(replace(risk, name=f"the loss of {what}"))
+def loss_step(what: str, risk: Risk) -> Step:
+    return replace(risk, name=f"the loss of {what}").fault
 
 
 def leaving_no_node(service: str, crashes: str, stops: Mapping[str, bool | None]) -> str:
@@ -139,18 +138,16 @@ def leaving_no_node(service: str, crashes: str, stops: Mapping[str, bool | None]
     return sentence
 
 
-def next_failure(
-    cluster: Cluster, texts: Sequence[str], answer: Answer, service: str = "resource"
-) -> str:
+def next_failure(cluster: Cluster, steps: Steps, answer: Answer, service: str = "resource") -> str:
     """Describe which single further failure can stop the cluster or a running service.
 
     The candidates are a crash and the loss of a site, a link or the witness. `service` is the
     family's word for a service.
     """
-    before = answer(texts)
+    before = answer(steps)
     if not all(len(outcome.running) == 1 for outcome in before.outcomes):
         return ""
-    if len(cluster.nodes) > MOST_FOR_NEXT_FAILURE or max([0, *numbers_of(texts)]) >= MOST_STEPS:
+    if len(cluster.nodes) > MOST_FOR_NEXT_FAILURE or max([0, *numbers_of(steps)]) >= MOST_STEPS:
         limits = f"{MOST_FOR_NEXT_FAILURE} nodes and {MOST_STEPS - 1} steps"
         return f"further failures are tried only for up to {limits}"
     faults = {("a crash of", written(n)): Risk("", nodes=(n,)) for n in cluster.names}
@@ -159,7 +156,7 @@ def next_failure(
     sure, harmed = _sure_to_run(before), set[str]()
     for fault, risk in faults.items():
         after = _answered(
-            before.loaded, answer, [*texts, AtOnce.of(replace(risk, name=" ".join(fault)))]
+            before.loaded, answer, (*steps, replace(risk, name=" ".join(fault)).fault)
         )
         if after.reason:
             unknown.append(fault)

@@ -10,7 +10,7 @@ from itertools import chain, combinations, pairwise
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation, SideCondition, StatedDoubt, Topic
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.specs.claims import SpecMutant
 from quorate.errors import Place
 from quorate.families.corosync import claims as quorum
@@ -30,7 +30,7 @@ from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.followers import follower_of
 from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.scenarios import PacemakerScenario
+from quorate.families.pacemaker.scenarios import PacemakerScenario, ResourceInSteps
 from quorate.families.pacemaker.start_risks import start_risks
 from quorate.families.pacemaker.units import Key
 from quorate.text import enumerated, written
@@ -38,7 +38,6 @@ from quorate.text import enumerated, written
 _IN_SYNC = "replicas are in sync, so the resource agent allows any of them to be promoted"
 DEVICES_RESPOND = "fence devices still respond when a site is lost or isolated"
 _STARTS_ANYWAY = "resources start although an order or colocation constraint is missing"
-_ONE_PARTITION = "quorate checks resources after one network partition, but several are required"
 _BACK = Topic("Do resources recover if a node crashes?", "Resources", "recover from a node crash")
 _FAILS = Topic(
     "Do resources move away from a node where they keep failing?",
@@ -75,11 +74,7 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
 @lru_cache(maxsize=4)
 def _cached_claims(config: Config, *_ignored_by_equality: object) -> tuple[Claim, ...]:
     scheduler = scheduler_of(config)
-    services = [
-        resource
-        for resource in config.resources
-        if scheduler.goal(resource) and not any(m.is_fence_device for m in resource.members)
-    ]
+    services = services_of(config)
     single = [r for r in services if _has_one_owner(config, r)]
     unique = [r for r in services if _is_unique(config, r) and not _has_one_owner(config, r)]
     recovering = [
@@ -105,6 +100,26 @@ def _cached_claims(config: Config, *_ignored_by_equality: object) -> tuple[Claim
         *(_follows(config, resource) for resource in single if follower_of(config, resource)),
     )
     return tuple(doubted(_with_start_risks(with_doubt(config, claim))) for claim in claims)
+
+
+def services_of(config: Config) -> list[Resource]:
+    """Return the resources that should be running, apart from fence devices."""
+    wanted = filter(scheduler_of(config).goal, config.resources)
+    return [r for r in wanted if not any(member.is_fence_device for member in r.members)]
+
+
+def with_conditions_of_rules(config: Config, claim: Claim) -> Claim:
+    """Add what every claim about a resource's recovery assumes of its rules and its agent."""
+    scheduler = scheduler_of(config)
+    goals = [*filter(None, [scheduler.goal(config.resource[claim.about])])]
+    cone = scheduler.cone(goals)
+    assumed = (text for text in _assumed(config, cone) if text != _IN_SYNC)
+    return replace(
+        claim,
+        unconfirmed=(*claim.unconfirmed, *assumed),
+        provided=_provided(_conditions(config, cone)),
+        doubt=claim.doubt or next(_short_of_pings(config, cone), ""),
+    )
 
 
 def _moves(config: Config, resource: Resource) -> bool:
@@ -291,12 +306,11 @@ def _outage_claims(config: Config, services: Sequence[Resource]) -> Iterator[Cla
         if cluster.promises.times("site") and can_happen(cluster, "site"):
             yield from _after_outage(config, resource, "site", "")
         for link, expectation in dividing_links(cluster):
-            loss = SingleFault.of("lose-link", link.links)
+            loss = Step.of("lose-link", link.links)
             for claim in _after_outage(config, resource, f"link({link.links[0]})", link.name):
                 yield replace(claim, first_fault=loss, expectation=expectation, remedy=LINK_REMEDY)
-        if times := min(cluster.promises.times("partition"), len(cluster.nodes) - 1):
-            for claim in _after_outage(config, resource, "partition", ""):
-                yield replace(claim, doubt=_ONE_PARTITION) if times > 1 else claim
+        if cluster.promises.times("partition") and cluster.nodes[1:]:
+            yield from _after_outage(config, resource, "partition", "")
 
 
 def standbys_among(config: Config, services: Sequence[Resource]) -> set[str]:
@@ -607,6 +621,8 @@ def _has_own_fault(scenario: PacemakerScenario) -> bool:
 def place_of(config: Config, claim: Claim) -> Place | None:
     """The line that is most likely to blame."""
     scenario = claim.scenario
+    if isinstance(scenario, ResourceInSteps):
+        scenario = PacemakerScenario(config, "outage", claim.about)
     if not isinstance(scenario, PacemakerScenario):
         return quorum.place_of(config.corosync, claim)
     if scenario.kind == "race":

@@ -8,10 +8,12 @@ from typing import Any
 
 from quorate.checker.claim import Claim
 from quorate.checker.family import Chapter, Edit, Loaded
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout
 from quorate.checker.model import Scenario
 from quorate.checker.notes import Note
+from quorate.checker.procedure import CatchUp, Procedure, on_each
 from quorate.checker.property_types import type_of
 from quorate.checker.takeovers import Recovery, Takeover
 from quorate.checker.trace_lines import Replayed
@@ -22,7 +24,13 @@ from quorate.families.corosync.note_types import NOTES as COROSYNC_NOTES
 from quorate.families.corosync.partial.config import Failover
 from quorate.families.kit.fix_places import best_place
 from quorate.families.kit.timers import Timer
-from quorate.families.pacemaker.claims import claims_of, place_of, why_unknown
+from quorate.families.pacemaker.claims import (
+    claims_of,
+    place_of,
+    services_of,
+    why_unknown,
+    with_conditions_of_rules,
+)
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.doubts import doubts_of
 from quorate.families.pacemaker.fencing.notes import some_of
@@ -41,14 +49,14 @@ from quorate.families.pacemaker.quotable import QUOTABLE
 from quorate.families.pacemaker.readers.export import export_script
 from quorate.families.pacemaker.readers.files import read_files
 from quorate.families.pacemaker.recognition import PacemakerFiles
-from quorate.families.pacemaker.scenarios import PacemakerScenario
+from quorate.families.pacemaker.scenarios import PacemakerScenario, ResourceInSteps
 from quorate.families.pacemaker.stored.claims import claims_under, decoded
 from quorate.families.pacemaker.takeovers import certain_takeover, storage_losses, with_conditions
 from quorate.families.pacemaker.waits import timer_values
 from quorate.files.source import shown
 from quorate.report.text.reproduction import Reproduction
 from quorate.report.text.what_if import WhatIf
-from quorate.text import escaped, number_of
+from quorate.text import escaped, number_of, written
 lazy from quorate.families.corosync.advice import shorter_timers
 lazy from quorate.families.pacemaker.advice.edits import edits_of, precautions_of
 lazy from quorate.families.pacemaker.advice.places import changed_places
@@ -58,6 +66,11 @@ lazy from quorate.families.pacemaker.what_if.answer import what_if
 lazy from quorate.families.pacemaker.what_if.silent import fault_support
 
 _PICTURES = ("crash", "takeover", "race", "start", "stop", "beside", "failback", "failure", "all")
+_CATCH_UPS = {
+    "drbd": CatchUp("every DRBD disk is UpToDate", "drbdadm status"),
+    "saphana": CatchUp("HANA's secondary is SOK", "SAPHanaSR-showAttr"),
+}
+"""What to wait for, by a word in the name of a resource agent."""
 
 
 class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
@@ -66,6 +79,8 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
     property_types = PROPERTIES
     quotable = QUOTABLE
     timers = TIMERS
+    service_scenario = ResourceInSteps
+    service_noun = "resource"
     watchdog_setup = (
         "Point SBD_WATCHDOG_DEV at a hardware watchdog, and restart the cluster services one node "
         "at a time. A virtual machine's watchdog pauses with it, so use power fencing there instead"
@@ -92,7 +107,7 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
 
     def layout(self, config: Config) -> Layout:
         programs = fault_support(config).programs
-        return replace(super().layout(config), service_noun="resource", programs=programs)
+        return replace(super().layout(config), programs=programs)
 
     def with_cluster(self, config: Config, cluster: Cluster) -> Config:
         return replace(config, corosync=cluster)
@@ -101,7 +116,12 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
         return export_script()
 
     def claims(self, config: Config) -> Iterable[Claim]:
-        return (*claims_of(config), *self.partial_claims(config))
+        own = claims_of(config)
+        in_steps = (with_conditions_of_rules(config, c) for c in self.service_claims(config, own))
+        return (*own, *in_steps, *self.partial_claims(config))
+
+    def services(self, config: Config) -> Sequence[str]:
+        return [resource.name for resource in services_of(config)]
 
     def failover(self, config: Config) -> Failover:
         return failover_of(config, claims_of(config))
@@ -182,11 +202,12 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
         raise InputError(reason, loaded.source)
 
     def decode(self, data: Mapping[str, Any]) -> Scenario:
-        return decoded(data)
+        return super().decode(data) if "service" in data[self.name] else decoded(data)
 
     def claims_under(self, scenario: Scenario) -> Iterable[Claim]:
-        assert isinstance(scenario, PacemakerScenario)
-        return claims_under(scenario)
+        if isinstance(scenario, PacemakerScenario):
+            return claims_under(scenario)
+        return super().claims_under(scenario)
 
     def edits(self, config: Config) -> Iterable[Edit[Config]]:
         return chain(self.partial_edits(config), super().edits(config), edits_of(config))
@@ -214,6 +235,22 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
     def storage_losses(self, config: Config) -> Iterable[Takeover]:
         return storage_losses(config)
 
+    def procedure(self, config: Config) -> Procedure:
+        services = services_of(config)
+        agents = {member.type.casefold() for resource in services for member in resource.members}
+        waits = [wait for word, wait in _CATCH_UPS.items() if any(word in own for own in agents)]
+        promotable = [resource.name for resource in services if resource.is_promotable]
+        if promotable and not waits:
+            waits.append(CatchUp("each replica is in sync and has a score", "crm_mon -1A"))
+        active = [node.name for node in config.nodes if not node.standby]
+        return Procedure(
+            [CatchUp("the node is online and no action is pending", "crm_mon -1"), *waits],
+            ["pcs node standby <node> --wait, or crm -w node standby <node>"],
+            on_each("standby", active),
+            on_each("end-standby", active),
+            {name: f"the promoted instance of {written(name)}" for name in promotable},
+        )
+
     def tolerance(self, config: Config, interruption: Interruption) -> Tolerance:
         return tolerance(config, interruption)
 
@@ -227,8 +264,10 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
             changed = replace(config, corosync=edit.config)
             yield Edit(changed, edit.decision, edit.commands), cost
 
-    def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        return what_if(loaded, steps, now=now)
+    def what_if(
+        self, loaded: Loaded[Any], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
+    ) -> WhatIf:
+        return what_if(loaded, steps, detail, now=now)
 
     def reproduce(self, run: Replayed, progress: Callable[[str], None]) -> Reproduction:
         return prepared(run)(progress)

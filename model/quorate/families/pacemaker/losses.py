@@ -1,11 +1,13 @@
 """What each resource's data loses if the lost nodes never come back (rules D)."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from pathlib import PurePosixPath
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.families.corosync.waits import MembershipChange
+from quorate.families.kit.cluster import Nodes
 from quorate.families.pacemaker.agents import (
     HELPERS,
     address_of,
@@ -108,7 +110,11 @@ def is_shared(config: Config, store: Primitive) -> bool:
     return moves and store.parameter("fstype") in _DISK_FILE_SYSTEMS
 
 
-def losses_of(config: Config, change: MembershipChange) -> dict[str, DataAnswer]:
+def losses_of(
+    config: Config, change: MembershipChange, standby: Nodes = frozenset()
+) -> dict[str, DataAnswer]:
+    """Answer for each resource with data. Nodes in `standby` run no replica, like absent ones."""
+    change = replace(change, absent=change.absent | standby)
     losses = {
         name: DataAnswer.worst(loss for store in stores for loss in _risks(config, change, store))
         for name, stores in stores_of(config).items()
@@ -118,7 +124,7 @@ def losses_of(config: Config, change: MembershipChange) -> dict[str, DataAnswer]
 
 def _risks(config: Config, change: MembershipChange, store: Primitive) -> Iterator[DataAnswer]:
     name, scheduler = written(store.name), scheduler_of(config)
-    if not change.lost and change.kind != "lose-site":
+    if not (change.lost or change.crashed) and change.kind != "lose-site":
         return
     if reason := scheduler.why_unknown([Key(store.name)]):
         yield _unknown(reason)
@@ -137,11 +143,16 @@ def _of_replica(config: Config, change: MembershipChange, store: Primitive) -> I
     name, scheduler, key = written(store.name), scheduler_of(config), Key(store.name)
     if not (nodes := scheduler.possible(key)):
         yield _unknown(f"{name} is stopped, so the files do not show where its copies are")
-    lost, is_synchronous = len(nodes & change.lost), config.synchronous.get(store.name)
-    if not lost:
-        return
-    if lost >= min(len(nodes), scheduler.units[key].instances):
+    instances, is_synchronous = scheduler.units[key].instances, config.synchronous.get(store.name)
+    current = nodes - change.absent
+    lost = len(current & change.lost)
+    if nodes and lost + len(nodes & change.crashed) >= min(len(nodes), instances):
         yield DataAnswer(DataLoss.ALL, f"every instance of {name} may be on a lost node")
+    elif not lost:
+        return
+    elif current <= change.lost:
+        why = f"the remaining copy of {name} has missed the writes since its node was taken out"
+        yield DataAnswer(DataLoss.RECENT_WRITES, why)
     elif is_synchronous is None:
         yield _unknown(f"the files do not show whether {name} replicates synchronously")
     elif not is_synchronous:

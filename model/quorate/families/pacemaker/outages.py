@@ -4,15 +4,16 @@ The outcomes come from running the specs of both in every order, as `what-if` do
 constants of `spec.Outages`, which then places the resources.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import combinations
 
+from quorate.checker.faults import Step, Steps
 from quorate.families.corosync.explanation import quorate_rings
 from quorate.families.kit.cluster import Nodes, Risk
 from quorate.families.kit.promises import Faults, why_vacuous
-from quorate.families.kit.steps import AtOnce, Undecided
+from quorate.families.kit.steps import Undecided
 from quorate.families.pacemaker.config import Config
 from quorate.text import enumerated
 lazy from quorate.families.pacemaker.what_if.steps import Course, courses_of
@@ -54,7 +55,7 @@ class Losses:
 def losses_of(config: Config, name: str) -> Losses:
     """Follow the loss of the named failure domain or link, or else of each required site."""
     risks = config.corosync.failure_domains(name)
-    losses = _losses(config, {risk.name: [AtOnce.of(risk)] for risk in risks})
+    losses = _losses(config, {risk.name: (risk.fault,) for risk in risks})
     return replace(losses, doubt=why_vacuous(config.corosync, Faults(risk=name)) or losses.doubt)
 
 
@@ -75,22 +76,22 @@ def partitions_of(config: Config) -> Losses:
     return replace(losses, outcomes=tuple(distinct.values()))
 
 
-def _partitions(config: Config) -> Iterator[tuple[str, list[str]]]:
+def _partitions(config: Config) -> Iterator[tuple[str, Steps]]:
     """Yield each partition in words and as steps. As for quorum, a side may lose the QDevice."""
     names, cluster = config.names, config.corosync
     beside = cluster.nodes_beside_witness
     for size in range(1, len(names)):
         for apart in combinations(names[1:], size):
             rest = tuple(name for name in names if name not in apart)
-            step = f"partition {','.join(rest)} {','.join(apart)}"
-            yield f'"{step}"', [step]
+            step = Step.from_text(f"partition {','.join(rest)} {','.join(apart)}")
+            yield f'"{step.text}"', (step,)
             for side in (rest, apart):
                 if cluster.witness and not (beside and beside.issubset(side)):
-                    words = f'"{step}" with {enumerated(side)} cut off from the QDevice'
-                    yield words, [AtOnce.of(Risk(words, paths=side)), step]
+                    words = f'"{step.text}" with {enumerated(side)} cut off from the QDevice'
+                    yield words, (Risk(words, paths=side).fault, step)
 
 
-def _losses(config: Config, faults: Mapping[str, Sequence[str]]) -> Losses:
+def _losses(config: Config, faults: Mapping[str, Steps]) -> Losses:
     outcomes, needs_remote_device, doubt = list[Outcome](), False, ""
     for domain, steps in faults.items():
         try:
@@ -110,7 +111,7 @@ def _losses(config: Config, faults: Mapping[str, Sequence[str]]) -> Losses:
     return Losses(tuple(ordered), needs_remote_device, doubt)
 
 
-def assumed_courses(config: Config, steps: Sequence[str]) -> tuple[list[Course], set[str], bool]:
+def assumed_courses(config: Config, steps: Steps) -> tuple[list[Course], set[str], bool]:
     """Return the courses and kinds of steps, and whether a remote fence device must respond."""
     try:
         return *courses_of(config, steps), False

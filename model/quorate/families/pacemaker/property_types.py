@@ -10,12 +10,13 @@ from quorate.checker.property_types import (
     PropertyTypes,
 )
 from quorate.families.corosync.property_types import PROPERTIES as OF_COROSYNC
-from quorate.families.kit.property_types import GUARANTEE, recovery
+from quorate.families.kit.property_types import AFTER_SEQUENCES, GUARANTEE, recovery
 
 _OF_CONSTRAINTS = PropertyType(Independent("it follows from the constraints, without any fault"))
 
 PROPERTIES: PropertyTypes = {
     **OF_COROSYNC,
+    **AFTER_SEQUENCES,
     **recovery(["crash", "site", "risk", "link", "partition"]),
     "no-dual-activity": GUARANTEE,
     "moves-after-failure": PropertyType(NAMED_BY_DOUBTS),

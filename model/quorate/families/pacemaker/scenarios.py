@@ -9,7 +9,9 @@ from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import spec_claim
 from quorate.families.corosync.model import survival_actions
+from quorate.families.corosync.service_claims import ServiceScenario
 from quorate.families.kit.scenario import SpecScenario
+from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.explanation import explain
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.property_types import PROPERTIES
@@ -102,3 +104,9 @@ class PacemakerScenario(Subsystem, SpecScenario, Restrictable):
 
     def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Explanation:
         return explain(self, instance, run, context)
+
+
+@dataclass(frozen=True)
+class ResourceInSteps(ServiceScenario):
+    family = "pacemaker"
+    subject: Config

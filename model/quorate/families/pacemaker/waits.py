@@ -52,7 +52,7 @@ def _option(config: Config, what: str, name: str, least: int, most: int) -> Part
 
 
 def _fencing_wait(config: Config, change: MembershipChange, target: str) -> Wait:
-    lacks_majority = 2 * len(change.lost) >= len(config.nodes)
+    lacks_majority = 2 * len(change.lost | change.absent) >= len(config.nodes)
     delay = config.priority_fencing_delay if config.has_priorities and lacks_majority else 0
     what = f"the delay if {written(target)} has the highest priority"
     priority = Wait((_option(config, what, "priority-fencing-delay", 0, delay),))
@@ -63,7 +63,7 @@ def _fencing_wait(config: Config, change: MembershipChange, target: str) -> Wait
 
 def _successes(config: Config, change: MembershipChange, target: str) -> Iterator[Wait]:
     """Yield the wait for each level or device that may be the first to succeed (T2)."""
-    fencing, survivors = fencing_of(config), {*config.names} - change.lost
+    fencing, survivors = fencing_of(config), {*config.names} - change.lost - change.absent
     # The cached rules may belong to an equal configuration with other lines.
     usable = {
         device.name: device

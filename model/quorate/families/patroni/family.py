@@ -9,9 +9,11 @@ from typing import Any
 from quorate.checker.claim import Claim
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.family import Edit, Loaded
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, Stream
 from quorate.checker.notes import Note
+from quorate.checker.procedure import CatchUp, Procedure, on_each
 from quorate.checker.takeovers import Takeover
 from quorate.checker.trace_lines import Replayed
 from quorate.checker.waits import Wait
@@ -25,12 +27,13 @@ from quorate.families.etcd.claims import election_doubt
 from quorate.families.etcd.config import EtcdMember
 from quorate.families.etcd.note_types import NOTES as ETCD_NOTES
 from quorate.families.etcd.settings import export_function
+from quorate.families.etcd.waits import ETCD_CATCH_UP
 from quorate.families.kit.databases.family import DatabaseFamily, chapter
 from quorate.families.kit.delays import Delays, reworded
 from quorate.families.kit.incident import Incident
 from quorate.families.kit.narration import Diagnosis
 from quorate.families.kit.partial.problem import ROLLING_RESTART, counted_kind, partial_kinds
-from quorate.families.kit.placement.wording import hosts_in_words, placement_lines
+from quorate.families.kit.placement.wording import hosts_in_words, open_placement, placement_lines
 from quorate.families.kit.promises import Faults
 from quorate.families.kit.runs import Cell, named
 from quorate.families.kit.scenario import SpecProblem
@@ -201,15 +204,31 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
         return (SlowElections if has_slow_elections(config) else StaleReplicas,)
 
     def _from_healthy(
-        self, loaded: Loaded[PatroniCluster], texts: Sequence[str], *, now: bool
+        self,
+        loaded: Loaded[PatroniCluster],
+        steps: Steps,
+        *,
+        now: bool = False,
+        detail: Detail = Detail.FULL,
     ) -> WhatIf:
-        if reason := election_doubt(loaded.config, texts):
-            return WhatIf(loaded, texts, reason=reason)
+        if reason := election_doubt(loaded.config, steps):
+            return WhatIf(loaded, steps, reason=reason)
         lag = "only a replica that a step keeps from streaming can lag"
-        phrases = dict.fromkeys((claims.NO_LAG, claims.PARTIAL_LAG) if texts[1:] else (), lag)
+        phrases = dict.fromkeys((claims.NO_LAG, claims.PARTIAL_LAG) if steps[1:] else (), lag)
         if has_slow_elections(loaded.config):
             phrases[partial_claims.QUICK_ELECTION] = "an etcd election may outlast retry_timeout"
-        return reworded(super()._from_healthy(loaded, texts, now=now), phrases)
+        return reworded(super()._from_healthy(loaded, steps, now=now, detail=detail), phrases)
+
+    def procedure(self, config: PatroniCluster) -> Procedure:
+        until = "the member is streaming without lag"
+        until += ", and there is a synchronous standby" if config.is_synchronous else ""
+        return Procedure(
+            [CatchUp(until, "patronictl list"), *([ETCD_CATCH_UP] if config.dcs == "etcd" else [])],
+            ["patronictl switchover --leader <node>, if it is the primary"],
+            on_each("standby", (*config.names, *config.machines)),
+            primaries={config.name: "the primary"},
+            doubt=open_placement(config),
+        )
 
     def wait(self, config: PatroniCluster, incident: Incident) -> Wait:
         return waits.wait(config, incident)

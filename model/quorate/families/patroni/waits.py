@@ -153,7 +153,7 @@ def _out_of_reach(config: PatroniCluster, incident: Incident) -> Nodes:
 
 
 def data_loss(config: PatroniCluster, incident: Incident) -> DataAnswer:
-    if config.programs["patroni"] <= incident.down:
+    if incident.destroys(config.programs["patroni"]):
         return EVERY_COPY
     lost = incident.down | _out_of_reach(config, incident)
     if not (incident.successors or incident.served & lost):

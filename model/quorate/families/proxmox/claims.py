@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation, Topic
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.property_types import promise_of
 from quorate.checker.specs.claims import spec_claim
 from quorate.errors import Place
@@ -16,7 +16,7 @@ from quorate.families.proxmox import proof
 from quorate.families.proxmox.config import Config, ResourceRule
 from quorate.families.proxmox.model import Rules
 from quorate.families.proxmox.property_types import PROPERTIES
-from quorate.families.proxmox.scenarios import GuestScenario
+from quorate.families.proxmox.scenarios import GuestInSteps, GuestScenario
 from quorate.naming import slug
 
 _SOURCES = ("docs/guides/proxmox.md",)
@@ -48,7 +48,7 @@ def guest_claims(config: Config) -> Iterator[Claim]:
         yield from (_after_partitions(config, guest, times) for guest in started)
     for link, expectation in dividing_links(cluster):
         name, what = f"link({link.links[0]})", f"the loss of {link.name}"
-        loss = SingleFault.of("lose-link", link.links)
+        loss = Step.of("lose-link", link.links)
         for guest in started:
             claim = _comes_back(config, guest, name, what, faults=(("risk",),), risk=link.name)
             yield replace(claim, first_fault=loss, expectation=expectation, remedy=LINK_REMEDY)
@@ -173,7 +173,7 @@ def _after_partitions(config: Config, guest: str, times: int) -> Claim:
 def _after_risk(config: Config, guest: str, risk: str) -> Claim:
     what = f"the loss of {risk}"
     claim = _comes_back(config, guest, f"risk({risk})", what, faults=(("risk",),), risk=risk)
-    return replace(claim, first_fault=SingleFault.of("risk", [risk]))
+    return replace(claim, first_fault=Step.of("risk", [risk]))
 
 
 def _never_together(config: Config, rule: ResourceRule) -> Claim:
@@ -319,6 +319,8 @@ def _is_free(config: Config, name: str) -> bool:
 def place_of(config: Config, claim: Claim) -> Place | None:
     """Return the line that is most likely to blame."""
     scenario = claim.scenario
+    if isinstance(scenario, GuestInSteps):
+        return next(filter(None, _recovery_places(config, claim.about)), None)
     if not isinstance(scenario, GuestScenario) or not (scenario.rule or scenario.guests):
         return quorum.place_of(config.cluster, claim)
     if claim.name.startswith("no-dual-activity"):

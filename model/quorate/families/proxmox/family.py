@@ -8,9 +8,11 @@ from typing import Any
 
 from quorate.checker.claim import Claim
 from quorate.checker.family import Chapter, Edit, Loaded
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, Stream
 from quorate.checker.notes import Note
+from quorate.checker.procedure import CatchUp, Procedure, on_each
 from quorate.checker.property_types import type_of
 from quorate.checker.takeovers import Takeover
 from quorate.errors import Place
@@ -39,7 +41,7 @@ from quorate.families.proxmox.quotable import QUOTABLE
 from quorate.families.proxmox.readers.export import export_script
 from quorate.families.proxmox.readers.folder import read_config
 from quorate.families.proxmox.recognition import ProxmoxFiles
-from quorate.families.proxmox.scenarios import GuestScenario
+from quorate.families.proxmox.scenarios import GuestInSteps, GuestScenario
 from quorate.families.proxmox.summary import describe, dump, notes
 from quorate.families.proxmox.takeovers import certain_takeover, storage_losses
 from quorate.families.proxmox.timers import TIMERS
@@ -60,6 +62,8 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
     quotable = QUOTABLE
     timers = TIMERS
     scenario_type = GuestScenario
+    service_scenario = GuestInSteps
+    service_noun = "guest"
     watchdog_setup = (
         "On each node, set WATCHDOG_MODULE in /etc/default/pve-ha-manager to the driver of its "
         "hardware watchdog (such as ipmi_watchdog), and reboot the nodes one at a time"
@@ -101,7 +105,6 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
         return replace(
             super().layout(config),
             storage=storage,
-            service_noun="guest",
             replication=replication,
             programs=fault_support(config.cluster).programs,
         )
@@ -110,8 +113,12 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
         return export_script()
 
     def claims(self, config: Config) -> Iterable[Claim]:
-        own = (with_doubt(config, claim) for claim in guest_claims(config))
+        own = [with_doubt(config, claim) for claim in guest_claims(config)]
+        own += self.service_claims(config, own)
         return (*quorum_claims(config.cluster), *own, *self.partial_claims(config))
+
+    def services(self, config: Config) -> Sequence[str]:
+        return [guest.id for guest in config.guests if guest.state == "started"]
 
     def failover(self, config: Config) -> Failover:
         return failover_of(config)
@@ -129,7 +136,6 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
         return why_unknown(config, claim)
 
     def promising(self, config: Config, name: str) -> Config | None:
-        name = name.partition(" of ")[0].replace("comes-back-after-", "survives-")
         return super().promising(config, name) or super().promising(config, f"{name}(1)")
 
     def remedies(self, config: Config, claims: Sequence[Claim]) -> Iterable[str]:
@@ -177,6 +183,21 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
     def storage_losses(self, config: Config) -> Iterable[Takeover]:
         return storage_losses(config)
 
+    def procedure(self, config: Config) -> Procedure:
+        waits = [CatchUp("the node is active and no guest is migrating", "ha-manager status")]
+        if config.ceph:
+            waits.append(CatchUp("all placement groups are active+clean", "ceph status"))
+        if config.replications:
+            waits.append(CatchUp("every replication job has run again", "pvesr status"))
+        commands = ["ha-manager crm-command node-maintenance enable <node>"]
+        if outside := [written(g.id) for g in config.guests if g.state in {None, "ignored"}]:
+            names = enumerated(abridged(outside, LISTED))
+            commands.append(f"pvenode migrateall <target>, because HA does not manage {names}")
+        active = [name for name in config.cluster.names if name not in config.maintenance]
+        return Procedure(
+            waits, commands, on_each("standby", active), on_each("end-standby", active)
+        )
+
     def tolerance(self, config: Config, interruption: Interruption) -> Tolerance:
         return tolerance(config, interruption)
 
@@ -188,8 +209,10 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
         for edit, cost in shorter_timers(config.cluster, "pvecm"):
             yield Edit(replace(config, cluster=edit.config), edit.decision, edit.commands), cost
 
-    def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        return what_if(loaded, steps, now=now)
+    def what_if(
+        self, loaded: Loaded[Any], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
+    ) -> WhatIf:
+        return what_if(loaded, steps, detail, now=now)
 
 
 def _place_of(storage: Storage) -> str:

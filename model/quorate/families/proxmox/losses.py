@@ -34,8 +34,9 @@ def losses_of(
             continue
         answers = [shared[storage] for storage in guest.storages if storage in shared]
         has_left = migrates(config, change) and name in rules.started
-        if not (has_left or nodes.isdisjoint(change.lost)):
-            answers += _on_lost_node(rules, guest, change.lost, schedules.get(name, set()))
+        lost = change.crashed if has_left else change.crashed | change.lost
+        if not nodes.isdisjoint(lost):
+            answers += _on_lost_node(rules, guest, lost, schedules.get(name, set()))
         losses[name] = doubts.get(name) or DataAnswer.worst(answers)
     return losses
 
@@ -43,10 +44,15 @@ def losses_of(
 def _on_shared_storage(rules: Rules, change: MembershipChange) -> Iterator[tuple[str, DataAnswer]]:
     for storage in rules.config.storages:
         name = written(storage.name)
-        if storage.pool and _loses_every_copy(rules, storage.pool, change.lost):
+        pool = storage.pool
+        if pool and _loses_every_copy(rules, pool, change.lost | change.crashed):
             why = f"Ceph may keep every copy of some data in {name} on the lost nodes"
             yield storage.name, DataAnswer(DataLoss.ALL, why)
-        elif storage.shared and not storage.pool and change.kind == "lose-site":
+        elif pool and len(change.lost) >= pool.min_size:
+            if _loses_every_copy(rules, pool, change.lost | change.absent):
+                why = f"the remaining copies in {name} may have missed writes"
+                yield storage.name, DataAnswer(DataLoss.RECENT_WRITES, why)
+        elif storage.shared and not pool and change.kind == "lose-site":
             why = f"the files do not show which site has the storage {name}"
             yield storage.name, DataAnswer(DataLoss.UNKNOWN, why)
 

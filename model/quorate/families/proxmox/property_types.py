@@ -5,10 +5,11 @@ A setting reaches a declared property through its `Scope`, and the property's sc
 
 from quorate.checker.property_types import NAMED_BY_DOUBTS, PropertyType, PropertyTypes
 from quorate.families.corosync.property_types import PROPERTIES as OF_COROSYNC
-from quorate.families.kit.property_types import GUARANTEE, recovery
+from quorate.families.kit.property_types import AFTER_SEQUENCES, GUARANTEE, recovery
 
 PROPERTIES: PropertyTypes = {
     **OF_COROSYNC,
+    **AFTER_SEQUENCES,
     **recovery(["crash", "isolation", "site", "risk", "link", "partition"]),
     "no-dual-activity": GUARANTEE,
     "no-dual-activity-if-forced": PropertyType(("no-dual-activity",)),

@@ -14,6 +14,7 @@ from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
 from quorate.families.corosync import claims as quorum, model as votes, proof as quorum_proof
 from quorate.families.corosync.config import Cluster, Node
+from quorate.families.corosync.service_claims import ServiceScenario
 from quorate.families.corosync.spec import Membership, Operator
 from quorate.families.kit import stored
 from quorate.families.kit.cluster import MOST_FAULTS
@@ -181,6 +182,12 @@ class GuestScenario(SpecScenario, Restrictable):
         if len(self.faults) > MOST_FAULTS or not (self.guests or self.faults):
             raise ValueError("there are too many faults, or no guests")
         super().validate()
+
+
+@dataclass(frozen=True)
+class GuestInSteps(ServiceScenario):
+    family = "proxmox"
+    subject: Config
 
 
 @lru_cache(maxsize=256)

@@ -9,9 +9,11 @@ from typing import Any
 from quorate.checker.claim import Claim
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.family import Edit, Loaded, OnRequest
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, Stream
 from quorate.checker.notes import Note
+from quorate.checker.procedure import CatchUp, Procedure, on_each
 from quorate.checker.waits import Wait
 from quorate.families.deployment.export import Via
 from quorate.families.deployment.export_script import cluster_script
@@ -23,11 +25,12 @@ from quorate.families.kit.delays import Delays, reworded
 from quorate.families.kit.incident import Incident
 from quorate.families.kit.narration import Diagnosis
 from quorate.families.kit.partial.problem import counted_kind
-from quorate.families.kit.placement.wording import hosts_in_words, placement_lines
+from quorate.families.kit.placement.wording import hosts_in_words, open_placement, placement_lines
 from quorate.families.kit.promises import Faults
 from quorate.families.kit.runs import Cell, named
 from quorate.families.kit.scenario import SpecProblem
 from quorate.families.kit.spec import Node
+from quorate.families.kit.steps import read_steps
 from quorate.families.kit.supplement import Table
 from quorate.families.kit.timers import Timer
 from quorate.families.sentinel import (
@@ -112,13 +115,32 @@ class Sentinel(SentinelFiles, DatabaseFamily[SentinelCluster]):
         return (StaleReplicas,)
 
     def _from_healthy(
-        self, loaded: Loaded[SentinelCluster], texts: Sequence[str], *, now: bool
+        self,
+        loaded: Loaded[SentinelCluster],
+        steps: Steps,
+        *,
+        now: bool = False,
+        detail: Detail = Detail.FULL,
     ) -> WhatIf:
-        answer = super()._from_healthy(loaded, texts, now=now)
-        if answer.reason or len(texts) < 2:
+        answer = super()._from_healthy(loaded, steps, now=now, detail=detail)
+        if not answer.reason and any(step.drained for step in read_steps(steps, loaded.config)):
+            answer = answer.provided("the master's writes are paused before its failover")
+        if answer.reason or len(steps) < 2:
             return reworded(answer, {})
         pause = f"the time between two steps may exceed {longest_disconnection(loaded.config)}"
         return reworded(answer, {claims.NO_STALE_REPLICA: pause})
+
+    def procedure(self, config: SentinelCluster) -> Procedure:
+        return Procedure(
+            [
+                CatchUp("the replica's master_link_status is up", "redis-cli INFO replication"),
+                CatchUp("the sentinels have their quorum", "SENTINEL CKQUORUM <name>"),
+            ],
+            ["CLIENT PAUSE 30000 WRITE and SENTINEL FAILOVER <name>, if it is the master"],
+            on_each("standby", (*config.names, *config.machines)),
+            primaries={config.name: "the master"},
+            doubt=open_placement(config),
+        )
 
     def wait(self, config: SentinelCluster, incident: Incident) -> Wait:
         return waits.wait(config, incident)

@@ -86,6 +86,12 @@ class PartialSentinel(Sentinel, PartialFaults):
         self.promoted.clear()
         self.install(target, {n for n in self.best_connected() if target in self.preferred(n)})
 
+    def on_drain(self, target: Node) -> None:
+        """CLIENT PAUSE WRITE keeps the old master from acknowledging writes until it is demoted."""
+        paused = self.master
+        self.on_switchover(target)
+        self.follow({paused}, target)
+
     # Servers
 
     def live_servers(self) -> set[Node]:

@@ -36,7 +36,7 @@ def wait(config: SentinelCluster, incident: Incident) -> Wait:
 
 
 def data_loss(config: SentinelCluster, incident: Incident) -> DataAnswer:
-    if config.programs["redis"] <= incident.down:
+    if incident.destroys(config.programs["redis"]):
         return EVERY_COPY
     killed = incident.served & incident.step.after.without("redis")
     # An operator would replace an isolated master too, if there is a replica.

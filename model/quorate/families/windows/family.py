@@ -20,10 +20,12 @@ from quorate.checker.family import (
     Transient,
     Variant,
 )
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Mutant, Scenario
 from quorate.checker.notes import Note, NoteKind
+from quorate.checker.procedure import Procedure
 from quorate.checker.results import TEXT, object_schema
 from quorate.checker.takeovers import Objectives, Takeover
 from quorate.errors import InputError, Place
@@ -94,6 +96,7 @@ lazy from quorate.families.windows.groups.claims.names import OF_GROUPS
 lazy from quorate.families.windows.groups.explanation.violations import CHAPTERS as GROUP_CHAPTERS
 lazy from quorate.families.windows.groups.picture.dependency_graph import dependency_graph
 lazy from quorate.families.windows.membership.avoidable import avoidable_outage
+lazy from quorate.families.windows.procedure import procedure
 lazy from quorate.families.windows.readers.discovery import configs_in, described_together
 lazy from quorate.families.windows.readers.exports.reading import export_script
 lazy from quorate.families.windows.review.builder import WindowsReview
@@ -429,11 +432,16 @@ class Windows(Family[Imported]):
         for option in about_groups(Option(config.cluster), [service], config.exposure.risks):
             yield Edit(replace(config, cluster=option.cluster), option.texts[0])
 
-    def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        if not loaded.config.is_witness_known and any("witness" in s.lower() for s in steps):
+    def what_if(
+        self, loaded: Loaded[Any], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
+    ) -> WhatIf:
+        if not loaded.config.is_witness_known and any("witness" in s.text.lower() for s in steps):
             reason = "the witness was not read; quorate check shows why"
             return WhatIf(loaded, steps, reason=reason)
-        return what_if(loaded, steps, now=now)
+        return what_if(loaded, steps, detail, now=now)
+
+    def procedure(self, config: Imported) -> Procedure:
+        return procedure(config.cluster)
 
     def what_if_work(self, config: Imported) -> float:
         """Estimates the CPU seconds of one answer, for the budget of the map."""

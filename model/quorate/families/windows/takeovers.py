@@ -11,7 +11,7 @@ from functools import cached_property
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Loaded
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.layout import Layout, PlacedNode, PlacedWitness
 from quorate.checker.takeovers import Recovery, Takeover
 from quorate.checker.waits import Wait
@@ -69,8 +69,7 @@ _COMPONENTS = {
 class _Fault:
     """A `single` fault of the `part` with this name. A site's failure is also a `risk`."""
 
-    single: SingleFault
-    step: str
+    single: Step
     title: str
     part: str = ""
     damage: Damage = Damage()
@@ -126,7 +125,7 @@ class Takeovers:
             if not is_wanted or kind not in {"", fault.kind}:
                 continue
             wait = Wait(unknown=doubt)
-            takeover = Takeover.of(fault.single, fault.step, fault.title, recovery, wait)
+            takeover = Takeover(fault.single, fault.title, recovery, wait)
             yield replace(takeover, losses=unknown) if doubt else self._answered(takeover, fault)
 
     def _faults(self) -> Iterator[_Fault]:
@@ -148,19 +147,17 @@ class Takeovers:
             damage = Damage() if kind == "shutdown" else Damage(fault.takes_down, frozenset(sites))
             risk = Risk(part, sites=sites) if sites else None
             links = (part,) if kind == "lose-link" else ()
-            yield _Fault(
-                fault.single, fault.step, fault.title, part, damage, fault.cuts_off, risk, links
-            )
+            yield _Fault(fault.single, fault.title, part, damage, fault.cuts_off, risk, links)
         for risk in self._config.exposure.risks:
             damage = Damage.of_sites(cluster, risk.sites)
             damage = replace(damage, nodes=damage.nodes.union(risk.nodes))
             name, title = risk.name, f"{written(risk.name)} fails"
-            loss = SingleFault.of("risk", [name])
-            yield _Fault(loss, name, title, name, damage, risk=risk, lost_links=risk.links)
+            loss = Step.of("risk", [name]).spelled(name)
+            yield _Fault(loss, title, name, damage, risk=risk, lost_links=risk.links)
         for name, site in arrays_of(cluster):
             array = f"{name} in {site}" if site else name
-            loss, title = SingleFault.of("lose-storage", [array]), f"Storage {written(array)} fails"
-            yield _Fault(loss, str(loss), title, damage=Damage(arrays=frozenset({(name, site)})))
+            loss, title = Step.of("lose-storage", [array]), f"Storage {written(array)} fails"
+            yield _Fault(loss, title, damage=Damage(arrays=frozenset({(name, site)})))
 
     def _recovery(self, fault: _Fault) -> Recovery:
         if fault.risk and fault.risk.accepted:

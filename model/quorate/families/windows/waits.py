@@ -43,13 +43,15 @@ _AZURE_FLOOR = (
 class Regroup(NamedTuple):
     """The `members` that go on without the `lost` nodes, of which those in `cut_off` still run.
 
-    Nodes that leave in an orderly way say so, and nobody waits for their heartbeats.
+    Nodes that leave in an orderly way say so, and nobody waits for their heartbeats. The `absent`
+    nodes had left before.
     """
 
     members: frozenset[str]
     lost: frozenset[str]
     cut_off: frozenset[str]
     is_orderly: bool = False
+    absent: frozenset[str] = frozenset()
 
 
 class Waits:
@@ -125,7 +127,12 @@ class Waits:
             )
         yield Wait((heartbeats, _REGROUP), slowest.unknown)
         quorum = at_once(self._cluster)
-        if quorum.witness and sum(quorum.votes[name] for name in regroup.members) < quorum.needed:
+        kept, gone = (
+            sum(map(quorum.votes.__getitem__, n)) for n in (regroup.members, regroup.lost)
+        )
+        # With fewer nodes, a dynamic witness can have a vote that it lacks in the whole cluster.
+        is_tie = regroup.absent and self._cluster.witness and kept <= gone
+        if is_tie or (quorum.witness and kept < quorum.needed):
             arbitration, limit = self._arbitration(), self._settings.get("QuorumArbitrationTimeMax")
             yield arbitration
             if limit.is_given and arbitration.most > limit.value:

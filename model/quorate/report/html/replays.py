@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 
 from quorate.checker.advice import Repair
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.results import Mark, Result
 from quorate.checker.single_faults import fault_in
@@ -84,7 +84,7 @@ class Replay:
         ]
 
 
-def faults_of(result: Result, states: Sequence[ClusterState], layout: Layout) -> list[SingleFault]:
+def faults_of(result: Result, states: Sequence[ClusterState], layout: Layout) -> list[Step]:
     """Return the faults of a counterexample, or nothing if they alone do not describe it."""
     trace = result.counterexample
     if trace is not None and (only := fault_in(result.claim, trace)):
@@ -92,8 +92,8 @@ def faults_of(result: Result, states: Sequence[ClusterState], layout: Layout) ->
     return faults_between(states, layout)
 
 
-def faults_between(states: Sequence[ClusterState], layout: Layout) -> list[SingleFault]:
-    faults, has_recovered = list[SingleFault](), False
+def faults_between(states: Sequence[ClusterState], layout: Layout) -> list[Step]:
+    faults, has_recovered = list[Step](), False
     for before, after in pairwise(states):
         new = [after.fault] if after.fault else [*_visible_faults(before, after, layout)]
         if new and has_recovered:
@@ -106,24 +106,22 @@ def faults_between(states: Sequence[ClusterState], layout: Layout) -> list[Singl
     return faults
 
 
-def _visible_faults(
-    before: ClusterState, after: ClusterState, layout: Layout
-) -> Iterator[SingleFault]:
+def _visible_faults(before: ClusterState, after: ClusterState, layout: Layout) -> Iterator[Step]:
     # A node that was cut off stops as a consequence of that, which is no further fault.
     lost = {name for name in _down(after) - _down(before) if not _is_alone(before, name)}
     loses_witness = _lacks_witness(after) and not _lacks_witness(before)
     sites = [site for site in layout.sites if lost == {*layout.nodes_in(site)}]
     if sites and len(lost) + loses_witness > 1:
-        yield SingleFault.of("lose-site", sites)
+        yield Step.of("lose-site", sites)
     elif lost:
         hosts = sorted(hosts_of(layout), key=lambda host: host.name)
-        yield from (SingleFault.of("crash", host.names) for host in hosts if host.names & lost)
+        yield from (Step.of("crash", host.names) for host in hosts if host.names & lost)
     elif loses_witness:
-        yield SingleFault.of("lose-witness")
+        yield Step.of("lose-witness")
     elif _down(after) == _down(before) and (sides := _sides(after)) != _sides(before):
         is_split = len(sides) == 2 and not frozenset.intersection(*sides)
         if is_split:
-            yield SingleFault.of("partition", *sides)
+            yield Step.of("partition", *sides)
 
 
 def _down(state: ClusterState) -> set[str]:
@@ -143,13 +141,13 @@ def _sides(state: ClusterState) -> set[frozenset[str]]:
     return {node.reaches - down for node in state.nodes.values()} - {frozenset()}
 
 
-def on_map(faults: Sequence[SingleFault], layout: Layout) -> Faults:
+def on_map(faults: Sequence[Step], layout: Layout) -> Faults:
     """Return the faults as the map shows them, or nothing if it cannot show them all."""
     found = [_on_map(fault, layout) for fault in faults]
     return tuple(filter(None, found)) if all(found) else ()
 
 
-def _on_map(fault: SingleFault, layout: Layout) -> Fault | None:
+def _on_map(fault: Step, layout: Layout) -> Fault | None:
     offered = [*single_faults(layout)]
     if same := next((own for own in offered if own.single == fault), None):
         return same
@@ -159,8 +157,8 @@ def _on_map(fault: SingleFault, layout: Layout) -> Fault | None:
         side = min(fault.targets, key=len)
         names = enumerated([*map(written, side)])
         title = f"{names} {agreeing(side, 'is', 'are')} cut off from the other nodes"
-        step = f"split {','.join(side)}"
-        split = Fault("link", "", "split", fault, title, cuts_off=frozenset(side), spelling=step)
+        step = fault.spelled(f"split {','.join(side)}")
+        split = Fault("link", "", "split", step, title, cuts_off=frozenset(side))
         return next(sites, split)
     if fault.kind == "disconnect":
         one, other = (enumerated([*map(written, side)]) for side in fault.targets)

@@ -16,6 +16,7 @@ from quorate.checker.family import Loaded
 from quorate.checker.layout import ClusterState, Mappable
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.objectives import takeovers_of
+from quorate.checker.parallel.run import Limits
 from quorate.checker.query import Query
 from quorate.checker.results import Mark, Outcome, Result, Run
 from quorate.checker.takeovers import Takeover
@@ -29,11 +30,13 @@ from quorate.report.html.answers import Answer
 from quorate.report.html.cluster_map import ClusterMap
 from quorate.report.html.pages import Picture, render, render_page, today
 from quorate.report.html.replays import FixResult, Replay, faults_of, on_map
-from quorate.report.html.survey import Survey, survey
+from quorate.report.html.survey import MOST_NODES_IN_PAIRS, Survey, survey
 from quorate.report.html.takeovers import takeovers_html
+from quorate.report.maintenance import Planner
 from quorate.report.reports import Checked
 from quorate.report.text.availability import Estimator
 from quorate.report.text.check import variant_lines
+from quorate.report.text.maintenance import Maintenance
 from quorate.report.text.notes import brief_caveat
 from quorate.report.text.results import Folded, listed
 from quorate.report.text.table import Table
@@ -224,6 +227,7 @@ class ReviewBuilder:
             versions=[*variant_lines(checked.differences)],
             sections=[
                 *self.parts.listed("the waits", self._takeovers),
+                *self.parts.listed("the maintenance", self._maintenance),
                 *self.parts.listed("the product-specific sections", self.sections),
             ],
             advice=self.advice,
@@ -286,6 +290,14 @@ class ReviewBuilder:
     def _takeovers(self) -> Iterator[Section]:
         if takeovers := self._outcomes.takeovers:
             yield Section("takeovers", "Waits and data loss", takeovers_html(takeovers))
+
+    def _maintenance(self) -> Iterator[Section]:
+        loaded, survey = self.checked.loaded, self._outcomes.survey
+        if survey and 0 < len(survey.hosts) <= MOST_NODES_IN_PAIRS:
+            limits = Limits(min(self.seconds, MAP_SECONDS), self.processes)
+            planner = Planner(loaded, survey.layout, loaded.family.procedure(loaded.config), limits)
+            html = render(__package__, "maintenance.html.j2", plan=Maintenance.of(planner))
+            yield Section("maintenance", "Maintenance", html)
 
     def simplifications(self) -> Iterable[Simplification]:
         return ()

@@ -7,7 +7,7 @@ from typing import Any, Protocol, runtime_checkable
 
 from quorate.checker.data_loss import DataAnswer, in_words
 from quorate.checker.family import Loaded
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Detail, Step, Steps
 from quorate.checker.interruptions import UNCOUNTED, Reaction, Tolerance
 from quorate.checker.layout import PartState, Stream, VoteCount
 from quorate.checker.waits import ESTIMATE, Wait, duration, stranded, time_range
@@ -34,6 +34,19 @@ class Service:
     """False if the configuration deliberately leaves the service down after these steps."""
     has_instance: bool = False
     """Whether one instance certainly runs, so that the only doubt is about a second."""
+    is_cloned: bool = False
+    """Whether it runs on all its `nodes` at once, so that no instance moves."""
+    risk: str = ""
+    """Why `runs` is None, if the service has a node but the files leave its start in doubt."""
+
+    @property
+    def why_unknown(self) -> str:
+        return (self.doubt or self.risk) if self.must_recover else ""
+
+    @property
+    def may_stop(self) -> bool:
+        """Whether some course of events is known to leave it down, although it should run."""
+        return self.must_recover and not (self.runs or self.has_instance or self.why_unknown)
 
 
 @dataclass(frozen=True)
@@ -107,7 +120,7 @@ class WhatIfOutcome:
     tolerates_split: bool = False
     """Whether several partitions can run without harm, because no service can run twice."""
     wait: Wait | None = None
-    """The wait of the services that run again, if the steps are one fault in a healthy cluster."""
+    """The wait of the services that run again, if the last step is a fault."""
     losses: Mapping[str, DataAnswer] = field(default_factory=dict)
     """What each service with data loses, or under "" what all of them lose."""
     is_cut_off: bool = False
@@ -144,7 +157,7 @@ class TimedFault:
     `during` is the answer before the repair, if the cluster has the time to react in full.
     """
 
-    fault: SingleFault
+    fault: Step
     tolerance: Tolerance
     during: WhatIf | None = None
 
@@ -203,7 +216,7 @@ class WhatIf:
     so the kit calls `find_next_failure` for it only where it is shown."""
 
     loaded: Loaded[Any]
-    steps: Sequence[str]
+    steps: Steps
     outcomes: Sequence[WhatIfOutcome] = ()
     depends_on: Sequence[str] = ()
     course: Sequence[str] = ()
@@ -273,7 +286,7 @@ class WhatIf:
     def to_json(self) -> dict[str, Any]:
         return {
             "cluster": self.loaded.config.name,
-            "steps": list(self.steps),
+            "steps": [step.text for step in self.steps],
             "outcomes": [outcome.to_json() for outcome in self.outcomes],
             "certain": self.certain,
             "depends_on": list(self.depends_on),
@@ -350,17 +363,13 @@ class WhatIf:
         return "AT RISK" if None in runs else "UP"
 
 
-class FinalStep(str):
-    """A step after which a family may skip its costly search for the `next_failure`."""
-
-    __slots__ = ()
-
-
 @runtime_checkable
 class Simulator(Protocol):
     """A family that answers `quorate what-if`."""
 
-    def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
+    def what_if(
+        self, loaded: Loaded[Any], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
+    ) -> WhatIf:
         """With `now`, the steps start from the state that the file records. Without steps, the
         answer is about the start. Raises `InputError` for a step that cannot be read or is
         impossible."""

@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.families.windows.availability.estimates import estimate
 from quorate.families.windows.counting.thresholds import Losses
 
@@ -31,7 +32,7 @@ def test_only_the_nodes_of_its_own_site_stop_a_volume(mixed):
     pairs = [s for s in sets if s.size == 2 and {part.of.value for part in s.parts} == {"node"}]
     assert [[part.names for part in pair.parts] for pair in pairs] == [[("HV1", "HV2")]]
     for nodes in ("HV1,HV2", "HV1,HV3", "HV3,HV4"):
-        outcomes = mixed.family.what_if(mixed, [f"crash {nodes}"], now=False).outcomes
+        outcomes = mixed.family.what_if(mixed, steps_in([f"crash {nodes}"])).outcomes
         assert {outcome.has_storage for outcome in outcomes} == {nodes != "HV1,HV2"}
 
 

@@ -1,5 +1,6 @@
 """Small clusters for the tests of steps."""
 
+from quorate.checker.faults import steps_in
 from quorate.checker.installed import default_family
 from quorate.families.windows.readers import parse_native
 
@@ -30,7 +31,7 @@ def answer(text, steps):
     """`steps` are separated by semicolons."""
     windows = default_family()
     loaded = windows.loaded(parse_native(text, "cluster.toml"))
-    return windows.what_if(loaded, steps.split("; ") if steps else [], now=False)
+    return windows.what_if(loaded, steps_in(steps.split("; ") if steps else []))
 
 
 def running(text, steps):

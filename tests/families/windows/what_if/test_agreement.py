@@ -7,6 +7,7 @@ from random import Random
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.checker.installed import default_family
 from quorate.families.windows.config.steps import Snapshot
 from quorate.families.windows.groups import forecast
@@ -124,7 +125,9 @@ def assert_is_an_outcome(text, result):
             before.situation.members, owners=tuple((g.name, g.owner, False) for g in groups)
         )
         loaded = default_family().loaded(replace(parse_native(text, "cluster.toml"), now=now))
-        found = default_family().what_if(loaded, [f"{fault.label.value} {fault.node}"], now=True)
+        found = default_family().what_if(
+            loaded, steps_in([f"{fault.label.value} {fault.node}"]), now=True
+        )
         role = run[-1].situation.group(result.claim.about)
         online = bool(role.in_state(ResourceState.ONLINE))
         services = [outcome.services["GH".index(role.name)] for outcome in found.outcomes]

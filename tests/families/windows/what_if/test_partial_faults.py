@@ -8,6 +8,7 @@ import pytest
 import quorate
 from quorate.checker.claim import Expectation
 from quorate.checker.deciding.batch import decide_batch
+from quorate.checker.faults import steps_in
 from quorate.checker.query import queries_about
 from quorate.checker.selection import Selection
 from quorate.errors import InputError
@@ -53,7 +54,7 @@ def file(tmp_path):
 
 
 def ask(path, steps):
-    return Windows().what_if(Windows().read(path, None), steps.split("; "), now=False)
+    return Windows().what_if(Windows().read(path, None), steps_in(steps.split("; ")))
 
 
 def running(answer):

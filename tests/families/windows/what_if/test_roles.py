@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 import quorate
+from quorate.checker.faults import steps_in
 from quorate.checker.installed import default_family
 from quorate.families.windows.availability.text import not_counted
 from quorate.families.windows.readers import parse_native
@@ -162,7 +163,7 @@ def test_commits_can_wait_for_a_stalled_secondary_while_it_is_a_member():
 def test_only_the_usual_gaps_of_a_capture_leave_a_role_known(gap, runs):
     config = parse_native(cluster_file("AB", "disk", more=role("G", "")), "cluster.toml")
     config = replace(config, unmodelled=(Unmodelled(gap, Touches.GROUPS, "it is missing"),))
-    found = default_family().what_if(default_family().loaded(config), ["crash A"], now=False)
+    found = default_family().what_if(default_family().loaded(config), steps_in(["crash A"]))
     assert found.outcomes[0].services[0].runs is runs
     assert any("dependencies" in text for text in found.assumptions) == (gap == NO_DEPENDENCIES)
 

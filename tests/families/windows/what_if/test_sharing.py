@@ -5,6 +5,7 @@ from random import Random
 
 import pytest
 
+from quorate.checker.faults import steps_in
 from quorate.checker.installed import default_family
 from quorate.errors import InputError
 from quorate.families.windows.config.exposure import links_of
@@ -51,7 +52,7 @@ def script_of(config, texts):
 def observed(config, texts):
     """Returns the answer as text and JSON, and every state and transition behind the answer."""
     windows = default_family()
-    result = windows.what_if(windows.loaded(config), texts, now=config.now is not None)
+    result = windows.what_if(windows.loaded(config), steps_in(texts), now=config.now is not None)
     return [*result.lines()], result.to_json(), result.reason or script_of(config, texts).runs
 
 

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.checker.faults import steps_in
 from quorate.families.windows.config.steps import Snapshot
 from tests.families.windows.what_if.clusters import answer, cluster_file, running
 
@@ -40,7 +41,7 @@ def test_a_known_owner_decides():
     loaded = answer(hosting(), "").loaded
     now = Snapshot(frozenset("AB"), owners=(("FS", "B", False),))
     loaded = replace(loaded, config=replace(loaded.config, now=now))
-    [outcome] = loaded.family.what_if(loaded, ["crash B"], now=True).outcomes
+    [outcome] = loaded.family.what_if(loaded, steps_in(["crash B"]), now=True).outcomes
     assert not outcome.running
 
 

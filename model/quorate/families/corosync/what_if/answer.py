@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail, Steps
 from quorate.errors import InputError
 from quorate.families.corosync.claims import COMPLETE_PARTITIONS, QuorumScenario
 from quorate.families.corosync.config import Cluster
@@ -19,7 +20,7 @@ from quorate.families.corosync.explanation import (
     vote_counts,
 )
 from quorate.families.corosync.model import MOST_STATES, Simulation, TooManyStates, standings
-from quorate.families.corosync.waits import membership_change, takeover_wait
+from quorate.families.corosync.waits import Settled, membership_changes, takeover_wait
 from quorate.families.corosync.what_if.course import QuorumCourse
 from quorate.families.corosync.what_if.partial import (
     View,
@@ -47,22 +48,26 @@ from quorate.text import agreeing
 ORDER_OF_MESSAGES = "the order in which nodes hear from each other"
 
 
-def what_if(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], *, now: bool) -> WhatIf:
+def what_if(
+    loaded: Loaded[Any], cluster: Cluster, given: Steps, detail: Detail, *, now: bool
+) -> WhatIf:
     """Simulate the steps, raising `InputError` for an invalid or impossible one."""
-    return starting(loaded, cluster, texts, partial(_from_healthy, loaded, cluster), now=now)
+    return starting(
+        loaded, cluster, given, partial(_from_healthy, loaded, cluster), now=now, detail=detail
+    )
 
 
-def _from_healthy(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str]) -> WhatIf:
-    steps = read_steps(texts, cluster, OWN_KINDS)
+def _from_healthy(loaded: Loaded[Any], cluster: Cluster, given: Steps) -> WhatIf:
+    steps = read_steps(given, cluster, OWN_KINDS)
     if any(step.kind == "fail" for step in steps):
         raise InputError(
             "corosync runs no services; add your Pacemaker or Proxmox VE configuration"
         )
     if cluster.unmodelled:
-        return WhatIf(loaded, texts, reason=cluster.unmodelled[0].reason)
+        return WhatIf(loaded, given, reason=cluster.unmodelled[0].reason)
     if reason_open := why_open(cluster, steps):
-        return WhatIf(loaded, texts, reason=reason_open)
-    return _answer(loaded, cluster, steps, texts)
+        return WhatIf(loaded, given, reason=reason_open)
+    return _answer(loaded, cluster, steps, given)
 
 
 @dataclass(frozen=True)
@@ -105,7 +110,7 @@ def _violations(cluster: Cluster, course: _Course, now: Standings) -> Iterator[V
 
 
 def _answer(
-    loaded: Loaded[Any], cluster: Cluster, steps: Sequence[QuorumStep], texts: Sequence[str]
+    loaded: Loaded[Any], cluster: Cluster, steps: Sequence[QuorumStep], given: Steps
 ) -> WhatIf:
     simulation, last = Simulation.of(cluster), Situation.healthy(cluster)
     start = standings(simulation.instance, votes := simulation.initial())
@@ -119,19 +124,23 @@ def _answer(
         last = step.after
         counts = {votes_in_words(cluster, course.stages[-1][0], last) for course in courses}
         effects.append(counts.pop() if len(counts) == 1 else "The vote counts may differ.")
-    titles = titles_of(texts, "All nodes are up and connected.")
+    titles = titles_of(given, "All nodes are up and connected.")
     kinds = set[str]().union(*map(kinds_of, steps))
     outcomes: dict[object, WhatIfOutcome] = {}
     for course in courses:
-        outcome = _outcome(cluster, course, texts, titles)
-        if change := membership_change(cluster, texts, kinds, last, outcome.running):
+        outcome = _outcome(cluster, course, given, titles)
+        settled = [
+            Settled(step, situation, quorate_rings(votes))
+            for step, (votes, situation, _) in zip(steps, course.stages[1:], strict=True)
+        ]
+        if change := [None, *membership_changes(cluster, settled)][-1]:
             outcome = replace(outcome, wait=takeover_wait(cluster, change), losses=NO_DATA)
         outcomes.setdefault((repr(outcome.running), outcome.summary, course.violations), outcome)
     return WhatIf(
         loaded,
-        [step.text for step in steps],
+        given,
         [*outcomes.values()],
-        course=course_of(texts, titles, effects[count_past(texts) :]),
+        course=course_of(given, titles, effects[count_past(given) :]),
         depends_on=tuple(partial_causes(kinds) or [ORDER_OF_MESSAGES]) if len(outcomes) > 1 else (),
         isolated=steps[-1].after.isolated if steps else (),
         assumptions=[*assumptions_of(cluster, kinds)],
@@ -142,7 +151,7 @@ def _answer(
 
 
 def _outcome(
-    cluster: Cluster, course: _Course, texts: Sequence[str], titles: Sequence[str]
+    cluster: Cluster, course: _Course, given: Steps, titles: Sequence[str]
 ) -> WhatIfOutcome:
     now, _, view = course.stages[-1]
     rings = quorate_rings(now)
@@ -167,7 +176,7 @@ def _outcome(
         summary,
         [("votes", votes)] if now else [],
         {"nodes": as_json(now), **view.to_json()},
-        pictured(tabulate, texts, votes),
+        pictured(tabulate, given, votes),
         votes=vote_counts(cluster, now),
         violations=course.violations,
     )

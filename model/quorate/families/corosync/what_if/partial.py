@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import combinations, islice, pairwise, product
 
+from quorate.checker.faults import Step
 from quorate.families.corosync.config import COROSYNC, QDEVICE, Cluster
 from quorate.families.corosync.explanation import Standings, counted, listed
 from quorate.families.corosync.model import Simulation, has_plain_votes
@@ -15,7 +16,7 @@ from quorate.families.corosync.what_if.steps import Event, QuorumStep, events_be
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.runs import Cell, Look
 from quorate.families.kit.situation import Situation
-from quorate.families.kit.steps import PARTIAL_KINDS, Step, UnknownStep
+from quorate.families.kit.steps import PARTIAL_KINDS, TakenStep, UnknownStep
 from quorate.spec.interpreter import SpecState, key
 from quorate.text import agreeing
 
@@ -231,7 +232,7 @@ def _events(cluster: Cluster, before: Situation, after: Situation) -> tuple[Even
     if has_same_paths and before.partitions == after.partitions:
         return ()
     events = tuple(events_between(cluster, before, after))
-    if reason := why_open(cluster, [QuorumStep("", "", _NONE, after, events)]):
+    if reason := why_open(cluster, [QuorumStep(Step(""), "", _NONE, after, events)]):
         raise UnknownStep(reason)
     return events
 
@@ -305,7 +306,7 @@ def with_faults(
     return [*map(shown, cluster.names, cells)]
 
 
-def kinds_of(step: Step) -> set[str]:
+def kinds_of(step: TakenStep) -> set[str]:
     """Return the step's kind, plus "cut" and "restart" where the step implies them."""
     implied = {"cut": step.after.cuts, "restart": step.may_restart}
     return {step.kind, *filter(implied.get, implied)}

@@ -3,12 +3,13 @@
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
+from quorate.checker.faults import Step, steps_in
 from quorate.families.corosync.config import COROSYNC, Cluster
 from quorate.families.kit import steps as kit
 from quorate.families.kit.cluster import FaultSupport, Nodes
 from quorate.families.kit.names import StepError
 from quorate.families.kit.situation import Situation
-from quorate.families.kit.steps import Step, follow
+from quorate.families.kit.steps import TakenStep, follow
 from quorate.text import written
 
 type Event = tuple[str, Nodes]
@@ -16,27 +17,29 @@ type Event = tuple[str, Nodes]
 
 
 @dataclass(frozen=True)
-class QuorumStep(Step):
+class QuorumStep(TakenStep):
     events: tuple[Event, ...] = ()
 
 
 def read_steps(
-    texts: Sequence[str], cluster: Cluster, own: Collection[str] = ()
+    steps: Iterable[Step | str], cluster: Cluster, own: Collection[str] = ()
 ) -> list[QuorumStep]:
     """Parse what-if steps. Raises `StepError` for the first unreadable or impossible step."""
-    start = QuorumStep("", "", frozenset(), Situation.healthy(cluster))
-    return follow(texts, start, lambda last, text: read_step(text, cluster, last.after, own))
+    start = QuorumStep.at_start(cluster)
+    return follow(
+        steps_in(steps), start, lambda last, step: read_step(step, cluster, last.after, own)
+    )
 
 
 def read_step(
-    text: str,
+    given: Step,
     cluster: Cluster,
     before: Situation,
     own: Collection[str] = (),
     support: FaultSupport | None = None,
 ) -> QuorumStep:
     """Parse a step. A family's `own` steps and partial faults have no events."""
-    step = kit.read_step(text, cluster, before, ("force", *own), support)
+    step = kit.read_step(given, cluster, before, ("force", *own), support)
     events: Iterable[Event] = ()
     if step.kind == "force":
         _refuse_unforceable(step.nodes, cluster, before)
@@ -44,7 +47,7 @@ def read_step(
     elif step.after != before and not step.is_partial:
         events = events_between(cluster, before, step.after)
     return QuorumStep(
-        text,
+        given,
         step.kind,
         step.nodes,
         step.after,

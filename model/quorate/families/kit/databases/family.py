@@ -8,6 +8,7 @@ from typing import Any, ClassVar, Self
 from quorate.checker.claim import Claim, Expectation, Topic
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Chapter, Edit, Loaded
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.layout import Placed
 from quorate.checker.takeovers import Takeover
 from quorate.checker.trace_lines import Replayed
@@ -329,7 +330,7 @@ class DatabaseFamily[D: Database](SpecFamily[D]):
         return found
 
     def why_unknown(self, config: D, claim: Claim) -> str | None:
-        texts = claim.scenario.faults.steps if isinstance(claim.scenario, ClusterScenario) else ()
+        steps = claim.scenario.faults.steps if isinstance(claim.scenario, ClusterScenario) else ()
         if _is_counted(config, claim):
             config = replace(config, unmodelled=config.unmodelled[1:] if config.is_outline else ())
         reason = super().why_unknown(config, claim)
@@ -338,12 +339,14 @@ class DatabaseFamily[D: Database](SpecFamily[D]):
             and self.partial_parts(config, claim.name) is None
         ):
             return reason or "quorate does not model this property for this configuration"
-        return reason or volatile.why_unknown(config, read_steps(texts, config))
+        return reason or volatile.why_unknown(config, read_steps(steps, config))
 
-    def _from_healthy(self, loaded: Loaded[D], texts: Sequence[str], *, now: bool) -> WhatIf:
-        if reason := volatile.why_unknown(loaded.config, read_steps(texts, loaded.config)):
-            return WhatIf(loaded, texts, reason=reason)
-        return super()._from_healthy(loaded, texts, now=now)
+    def _from_healthy(
+        self, loaded: Loaded[D], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
+    ) -> WhatIf:
+        if reason := volatile.why_unknown(loaded.config, read_steps(steps, loaded.config)):
+            return WhatIf(loaded, steps, reason=reason)
+        return super()._from_healthy(loaded, steps, now=now, detail=detail)
 
     def edits(self, config: D) -> Iterable[Edit[D]]:
         yield from super().edits(config)

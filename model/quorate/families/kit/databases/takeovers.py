@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from quorate.checker.family import Loaded
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Detail, Step
 from quorate.checker.takeovers import Recovery, Takeover
 from quorate.checker.waits import Wait
 from quorate.families.kit import promises
@@ -13,7 +13,7 @@ from quorate.families.kit.cluster import Cluster, Fault, Nodes
 from quorate.families.kit.partial.problem import MOST_TARGETS, possible_machines
 from quorate.families.kit.runs import named
 from quorate.families.kit.spec_family import OPEN_DOMAIN, SpecFamily
-from quorate.families.kit.takeovers import FromAnyStart, answered
+from quorate.families.kit.takeovers import answered
 from quorate.report.text.what_if import WhatIf
 
 _TOO_MANY = "the scheduler can place the pods in too many ways"
@@ -43,7 +43,7 @@ def with_placements(
         recovery = Recovery.AUTOMATIC if is_required else Recovery.NOT_REQUIRED
         if len(groups) > MOST_TARGETS:
             several = title.format("several pods")
-            takeover = Takeover.of(SingleFault(kind), kind, several, recovery, Wait())
+            takeover = Takeover(Step(kind), several, recovery, Wait())
             yield answered(takeover, WhatIf(loaded, (), reason=_TOO_MANY))
             continue
         distinct: dict[object, list[str]] = {}
@@ -52,10 +52,9 @@ def with_placements(
                 traits = Counter(family._traits(cluster, pod) for pod in pods)
                 distinct.setdefault(frozenset(traits.items()), pods)
         for pods in distinct.values():
-            step = f"{verb} {','.join(pods)}"
-            answer = family.what_if(loaded, [FromAnyStart(step)], now=False).with_doubts()
-            single, called = SingleFault.of(kind, pods), title.format(named(pods))
-            yield answered(Takeover.of(single, step, called, recovery, Wait()), answer)
+            step = Step.of(kind, pods).spelled(f"{verb} {','.join(pods)}")
+            answer = family.what_if(loaded, (step,), detail=Detail.ESTIMATE).with_doubts()
+            yield answered(Takeover(step, title.format(named(pods)), recovery, Wait()), answer)
 
 
 def _possible_zones(cluster: Cluster) -> list[Nodes]:

@@ -4,13 +4,13 @@ from collections.abc import Mapping, Sequence
 from itertools import product
 from typing import Any
 
+from quorate.checker.faults import Steps
 from quorate.families.kit.cluster import Cluster, Host, Nodes
 from quorate.families.kit.partial import faults as specs
 from quorate.families.kit.promises import Faults, why_unmodelled
 from quorate.families.kit.scenario import SpecProblem
-from quorate.families.kit.situation import Situation
 from quorate.families.kit.spec_model import step_constants
-from quorate.families.kit.steps import PARTIAL_KINDS, AtOnce, Step, read_steps
+from quorate.families.kit.steps import PARTIAL_KINDS, TakenStep, read_steps
 
 ROLLING_RESTART = "rolling-restart"
 MOST_TARGETS = 256
@@ -28,11 +28,11 @@ def counted_kind(faults: Faults) -> str:
     return next((kind for kind in _SPECS if {*faults.kinds} == {(kind,)}), "")
 
 
-def steps_of(cluster: Cluster, faults: Faults) -> Sequence[str]:
+def steps_of(cluster: Cluster, faults: Faults) -> Steps:
     """Return the given steps. A failure domain that leaves a partial partition is one step."""
     if "cut" in cluster.fault_support.kinds and why_unmodelled(cluster, faults.risk):
-        return [AtOnce.of(risk) for risk in cluster.failure_domains(faults.risk)]
-    return faults.steps
+        return tuple(risk.fault for risk in cluster.failure_domains(faults.risk))
+    return faults.sequence
 
 
 def partial_kinds(cluster: Cluster, faults: Faults) -> set[str]:
@@ -97,10 +97,9 @@ def with_faults(own: SpecProblem, cluster: Cluster, faults: Faults) -> SpecProbl
     return SpecProblem((_SPECS[kind], *own.specs), {**sizes, "Target": [*targets]}, constants)
 
 
-def _given_steps(cluster: Cluster, texts: Sequence[str], programs: Sequence[str]) -> dict[str, Any]:
-    start = Step("", "", frozenset(), Situation.healthy(cluster))
-    steps = [*enumerate((start, *read_steps(texts, cluster)))]
-    return step_constants(cluster, texts) | {
+def _given_steps(cluster: Cluster, given: Steps, programs: Sequence[str]) -> dict[str, Any]:
+    steps = [*enumerate((TakenStep.at_start(cluster), *read_steps(given, cluster)))]
+    return step_constants(cluster, given) | {
         "frozen_after": {turn: set(step.after.frozen) for turn, step in steps},
         "stalled_after": {turn: set(step.after.stalled) for turn, step in steps},
         "cut_after": {

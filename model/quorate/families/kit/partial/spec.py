@@ -71,6 +71,14 @@ class PartialFaults(ClusterSpec):
     def on_switchover(self, target: Node) -> None:
         """Begin an accepted switchover, which the spec's actions may complete."""
 
+    def on_drain(self, target: Node) -> None:
+        """Begin the switchover with which an operator frees the primary's node for maintenance."""
+        self.on_switchover(target)
+
+    def nodes_to_drain(self) -> set[Node]:
+        """Return the nodes that have to hand something over before their maintenance."""
+        return self.serving()
+
     # A what-if step changes a set from `old` to `new`. The spec may have made part of that change.
 
     def change_hosts(self, old: set[Node], new: set[Node]) -> None:

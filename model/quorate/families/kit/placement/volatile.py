@@ -15,7 +15,7 @@ from quorate.families.kit.narration import Diagnosis
 from quorate.families.kit.runs import named
 from quorate.families.kit.scenario import listed
 from quorate.families.kit.spec import ClusterSpec, Node
-from quorate.families.kit.steps import Step
+from quorate.families.kit.steps import TakenStep
 from quorate.text import agreeing
 
 _ELECTIONS = ("no-split-brain", "no-dual-activity")
@@ -74,7 +74,7 @@ def qualified(claim: Claim, cluster: Cluster, types: PropertyTypes | None) -> Cl
     return claim
 
 
-def why_unknown(cluster: Cluster, steps: Sequence[Step]) -> str | None:
+def why_unknown(cluster: Cluster, steps: Sequence[TakenStep]) -> str | None:
     """Return a reason if the steps start a node whose state would be missing."""
     started = {node for step in steps if step.kind == "start" for node in step.nodes}
     if reason := why_rejoining_is_unknown(cluster, started):

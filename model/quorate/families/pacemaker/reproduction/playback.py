@@ -87,14 +87,15 @@ def prepared(replayed: Replayed) -> Callable[[Callable[[str], None]], Reproducti
     """A function that plays the run, and tells its argument how far it is. It needs no solver, so
     several can run in threads."""
     scenario, model = replayed.scenario, replayed.model
-    assert isinstance(scenario, PacemakerScenario)
-    assert isinstance(model, ScenarioModel)
-    config, run = scenario.subject, model.run(replayed.trace)
-    if scenario.kind not in {"takeover", "race", "crash"}:
+    if not (
+        isinstance(scenario, PacemakerScenario) and scenario.kind in {"takeover", "race", "crash"}
+    ):
         raise InputError(
             "this counterexample is about the scheduler, and quorate can reproduce only quorum "
             "and fencing failures; use quorate show or crm_simulate"
         )
+    assert isinstance(model, ScenarioModel)
+    config, run = scenario.subject, model.run(replayed.trace)
     if fencing_of(config).uses_sbd:
         raise InputError(
             "this cluster uses SBD, which quorate does not run, since it resets machines; use "

@@ -5,10 +5,12 @@ from dataclasses import replace
 from functools import partial
 from itertools import product
 
+from quorate.checker.data_loss import in_the_end
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail, Step, Steps
 from quorate.checker.waits import Wait
 from quorate.families.corosync.explanation import as_json, listed, side_of, vote_counts
-from quorate.families.corosync.waits import MembershipChange, membership_change
+from quorate.families.corosync.waits import Settled, membership_changes
 from quorate.families.corosync.what_if.answer import assumptions_of
 from quorate.families.corosync.what_if.partial import (
     faults_in_words,
@@ -21,7 +23,6 @@ from quorate.families.corosync.what_if.partial import (
 from quorate.families.kit.outcome_picture import pictured
 from quorate.families.kit.runs import Cell, Look, Row, RunTable
 from quorate.families.kit.steps import OWN_KINDS, Undecided, count_past, titles_of
-from quorate.families.kit.takeovers import FromAnyStart
 from quorate.families.kit.what_if import course_of, next_failure, starting
 from quorate.families.pacemaker.agents import is_address
 from quorate.families.pacemaker.claims import DEVICES_RESPOND, standbys_among
@@ -68,70 +69,84 @@ _ASSUMED_FOR = {
 _UP = Cell(("up",), Look.ACTIVE)
 
 
-def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatIf:
-    return starting(loaded, loaded.config.corosync, texts, partial(_answer, loaded), now=now)
+def what_if(loaded: Loaded[Config], steps: Steps, detail: Detail, *, now: bool) -> WhatIf:
+    answer = partial(_answer, loaded, detail)
+    return starting(loaded, loaded.config.corosync, steps, answer, now=now, detail=detail)
 
 
-def _answer(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
+def _answer(loaded: Loaded[Config], detail: Detail, steps: Steps) -> WhatIf:
     config = loaded.config
     reasons = [*_reasons(config)]
     try:
-        courses, kinds, conditions = _courses(config, texts)
+        courses, kinds, conditions = _courses(config, steps, detail)
     except Undecided as error:
         reasons.append(str(error))
     if reasons:
-        return WhatIf(loaded, texts, reason=reasons[0])
-    titles, effects = titles_of(texts, "All nodes are up and connected."), []
-    for number in range(count_past(texts), len(texts) + 1):
+        return WhatIf(loaded, steps, reason=reasons[0])
+    titles, effects = titles_of(steps, "All nodes are up and connected."), []
+    for number in range(count_past(steps), len(steps) + 1):
         stages = [course.stages[number] for course in courses]
-        effects.append(_effects(config, stages, is_last=number == len(texts)))
+        effects.append(_effects(config, stages, is_last=number == len(steps)))
     outcomes: dict[str, WhatIfOutcome] = {}
     for course in courses:
-        outcome = _outcome(config, course, texts, titles, kinds)
-        situation = course.stages[-1].situation
-        if change := membership_change(config.corosync, texts, kinds, situation, outcome.running):
-            outcome = _with_takeover(config, change, outcome)
-            conditions += data_conditions(config, outcome.losses) if change.lost else ()
+        outcome = _with_takeover(config, course, _outcome(config, course, steps, titles, kinds))
+        is_whole = course.ending.rings == (frozenset(config.names),)
+        if not (is_whole or detail is Detail.ESTIMATE):
+            conditions += data_conditions(config, outcome.losses)
         outcomes.setdefault(repr((outcome.summary, outcome.services, outcome.violations)), outcome)
     causes = [*dict.fromkeys(cause for course in courses for cause in course.causes)]
     assumptions = [*_assumptions(config, kinds, causes)]
     return WhatIf(
         loaded,
-        texts,
+        steps,
         [*outcomes.values()],
         depends_on=[*partial_causes(kinds), *causes] if len(outcomes) > 1 else [],
-        course=course_of(texts, titles, effects),
+        course=course_of(steps, titles, effects),
         isolated={node for course in courses for node in course.situation.isolated},
         assumptions=assumptions,
         conditions=[text for text in assumptions if text in {_DISK_REMAINS, BY_PRIORITY}],
         find_next_failure=None
         if has_partial(kinds)
-        else partial(next_failure, config.corosync, texts, partial(_answer, loaded)),
+        else partial(next_failure, config.corosync, steps, partial(_answer, loaded, detail)),
     ).provided(*conditions)
 
 
-def _courses(config: Config, texts: Sequence[str]) -> tuple[list[Course], set[str], list[str]]:
+def _courses(
+    config: Config, steps: Steps, detail: Detail
+) -> tuple[list[Course], set[str], list[str]]:
     """Follow the steps. Objectives are judged on the conditions that the properties state."""
-    if not (texts and isinstance(texts[0], FromAnyStart)):
-        return *courses_of(config, texts), []
-    courses, kinds, is_remote = assumed_courses(config, texts)
+    if detail is not Detail.ESTIMATE:
+        return *courses_of(config, steps), []
+    courses, kinds, is_remote = assumed_courses(config, steps)
     isolated = courses[0].situation.isolated
     if isolated and fencing_of(config).has_disk and any(c.fenced - isolated for c in courses):
-        return *courses_of(config, [f"crash {min(isolated)}"]), [DISK_IS_LOST]
+        crashes = (Step("crash", s.targets) if s.kind == "isolate" else s for s in steps)
+        return *courses_of(config, tuple(crashes), devices_respond=is_remote), [DISK_IS_LOST]
     return courses, kinds, [DEVICES_RESPOND] if is_remote else []
 
 
-def _with_takeover(
-    config: Config, change: MembershipChange, outcome: WhatIfOutcome
-) -> WhatIfOutcome:
+def _with_takeover(config: Config, course: Course, outcome: WhatIfOutcome) -> WhatIfOutcome:
+    """Add the wait after the last step, and the data that survives it."""
+    settled = [
+        Settled(step, stage.situation, stage.ending.rings)
+        for step, stage in zip(course.steps, course.stages[1:], strict=True)
+    ]
+    changes = [*membership_changes(config.corosync, settled)]
+    if not (changes and (change := changes[-1])):
+        return outcome
     services = outcome.services
-    if change.kind in {"lose-site", "split", "lose-link"}:
+    if any(one and one.kind in {"lose-site", "split", "lose-link"} for one in changes):
         standbys = standbys_among(config, [config.resource[service.name] for service in services])
         services = [replace(s, must_recover=False) if s.name in standbys else s for s in services]
     is_stuck = outcome.outages and not any(service.nodes for service in services)
     wait = Wait() if is_stuck else takeover_wait(config, change)
-    losses = losses_of(config, change) if change.kind and not outcome.violations else {}
-    return replace(outcome, services=services, wait=wait, losses=losses)
+    losses = [
+        losses_of(config, one, before.standby)
+        if one and one.kind and not outcome.violations
+        else {}
+        for one, before in zip(changes, course.stages[:-1], strict=True)
+    ]
+    return replace(outcome, services=services, wait=wait, losses=in_the_end(losses))
 
 
 def _reasons(config: Config) -> Iterator[str]:
@@ -226,8 +241,15 @@ def _with_risks(service: Service, risks: Mapping[str, bool]) -> Service:
     if not risks:
         return service
     is_tolerated = service.has_instance and all(risks.values())
-    text = f"{service.text}; but {next(iter(risks))}"
-    return replace(service, text=text, runs=None, has_instance=False, must_recover=not is_tolerated)
+    risk = next(iter(risks))
+    return replace(
+        service,
+        text=f"{service.text}; but {risk}",
+        runs=None,
+        has_instance=False,
+        must_recover=not is_tolerated,
+        risk=risk if service.has_instance else "",
+    )
 
 
 def _is_undisturbed(config: Config, goal: Key, course: Course) -> bool:
@@ -298,9 +320,8 @@ def _service(config: Config, resource: Resource, goal: Key, course: Course) -> S
     possible = {count == 1 if is_single else count > 0 for count in range(least, most + 1)}
     runs = possible.pop() if len(possible) == 1 else None
     places = [node for node in config.names if node in everywhere]
-    return Service(
-        name, places, "; and at the same time ".join(texts), runs, has_instance=least > 0
-    )
+    text = "; and at the same time ".join(texts)
+    return Service(name, places, text, runs, has_instance=least > 0, is_cloned=not is_single)
 
 
 def _is_single(resource: Resource, goal: Key) -> bool:
@@ -337,7 +358,7 @@ def _violations(config: Config, course: Course) -> Iterator[Violation]:
 def _outcome(
     config: Config,
     course: Course,
-    texts: Sequence[str],
+    steps: Steps,
     titles: Sequence[str],
     kinds: Collection[str],
 ) -> WhatIfOutcome:
@@ -362,6 +383,10 @@ def _outcome(
     parts.append(f"split brain: {acting}" if len(ending.rings) > 1 else acting)
     summary, off = "; ".join(parts), ending.fenced | ending.reset
 
+    scheduler = scheduler_of(config)
+    goals = (scheduler.goal(config.resource[s.name]) for s in services if s.runs is False and sides)
+    stopped = {config.resource[g.primitive].name: scheduler.ever_possible(g) for g in goals if g}
+
     def cell(node: str) -> Cell:
         if node not in course.responsive.running:
             return _cell_of_lost(node, ending)
@@ -370,7 +395,9 @@ def _outcome(
         side = side_of(votes, node) if node in votes and not off else frozenset()
         status = "no quorum" if node in votes and not votes[node].is_quorate else "up"
         lines = ("may run:" if names else "standby" if node in resting else status,)
-        cause = f"{enumerated(failed)} failed" if failed else ""
+        barred = [written(name) for name, nodes in stopped.items() if node not in nodes]
+        cause = f"cannot run {enumerated(abridged(barred, 2))}" if barred else ""
+        cause = f"{enumerated(failed)} failed" if failed else cause
         return Cell(lines, Look.ACTIVE if names else Look.IDLE, names, side, cause)
 
     def tabulate() -> RunTable:
@@ -402,7 +429,7 @@ def _outcome(
             "fenced": sorted(off),
             "resources": {s.name: {"text": s.text, "nodes": sorted(s.nodes)} for s in services},
         },
-        pictured(tabulate, texts, " ".join([*cause, f"In the end, {summary}."])),
+        pictured(tabulate, steps, " ".join([*cause, f"In the end, {summary}."])),
         services,
         [node for node in config.names if node in off],
         votes=vote_counts(cluster, votes),

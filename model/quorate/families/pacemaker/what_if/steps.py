@@ -6,6 +6,7 @@ from functools import lru_cache
 from itertools import product
 from typing import NamedTuple, Self
 
+from quorate.checker.faults import Step, Steps
 from quorate.families.corosync.explanation import Standings, quorate_rings
 from quorate.families.corosync.model import Simulation
 from quorate.families.corosync.what_if.answer import ORDER_OF_MESSAGES
@@ -17,7 +18,6 @@ from quorate.families.kit.names import StepError, bare
 from quorate.families.kit.situation import Situation
 from quorate.families.kit.steps import (
     OWN_KINDS,
-    AtOnce,
     Undecided,
     UnknownStep,
     count_past,
@@ -68,6 +68,7 @@ class Stage:
     ending: Ending
     situation: Situation
     view: View
+    standby: Nodes
 
 
 @dataclass(frozen=True)
@@ -86,6 +87,7 @@ class Course(QuorumCourse):
     causes: tuple[str, ...] = ()
     stages: tuple[Stage, ...] = ()
     overlaps: tuple[tuple[Nodes, Nodes], ...] = ()
+    steps: tuple[QuorumStep, ...] = ()
     devices_respond: bool = False
     """Whether fence devices in a lost or isolated site are assumed to respond."""
 
@@ -156,11 +158,11 @@ def placed_without(config: Config, goal: Key, lost: Nodes, *others: Key) -> list
 
 
 def courses_of(
-    config: Config, texts: Sequence[str], *, devices_respond: bool = False
+    config: Config, steps: Steps, *, devices_respond: bool = False
 ) -> tuple[list[Course], set[str]]:
     """Return every course of the steps, and their kinds. Raises `StepError` or `Undecided`."""
     cluster, now = config.corosync, config.corosync.now
-    if config.shutdown_lock and count_past(texts) and now and now.down:
+    if config.shutdown_lock and count_past(steps) and now and now.down:
         raise Undecided(f"a node is down now; {_LOCKED}")
     healthy, kinds = Situation.healthy(cluster), set[str]()
     start = Course(cluster, healthy, Simulation.of(cluster).initial(), _in_standby(config))
@@ -168,15 +170,13 @@ def courses_of(
     # The nodes that no step has taken down, although fencing may have.
     said, ordered = healthy.running, healthy
 
-    def take(courses: list[Course], text: str) -> list[Course]:
+    def take(courses: list[Course], given: Step) -> list[Course]:
         nonlocal said, ordered
-        word, rest = word_and_rest(text)
-        is_start = (
-            bare(word) == "start" and " on " not in rest.lower() and not isinstance(text, AtOnce)
-        )
+        word, rest = word_and_rest(given.text)
+        is_start = bare(word) == "start" and " on " not in rest.lower() and not given.parts
         up = frozenset.intersection(*(c.situation.running for c in courses)) if is_start else said
         before = replace(ordered, running=up)
-        step = read_step(text, cluster, before, OWN_KINDS, fault_support(config))
+        step = read_step(given, cluster, before, OWN_KINDS, fault_support(config))
         gone, back = up - step.after.running, step.after.running - up
         said = (said - gone) | back
         earlier, ordered = ordered, replace(step.after, running=said)
@@ -192,13 +192,15 @@ def courses_of(
         for course in courses:
             after = applied(course.situation, earlier, ordered)
             after = replace(after, running=(course.situation.running - gone) | back)
-            following += _following(config, course, step, after)
+            following += _following(
+                config, replace(course, steps=(*course.steps, step)), step, after
+            )
         if len(following) > _MOST_COURSES:
             raise Undecided("these steps have too many possible outcomes")
         return following
 
     first = [*_fenced(config, start)]
-    return [first, *follow(texts, first, take)][-1], kinds
+    return [first, *follow(steps, first, take)][-1], kinds
 
 
 def _following(config: Config, course: Course, step: QuorumStep, after: Situation) -> list[Course]:
@@ -233,8 +235,7 @@ def _following(config: Config, course: Course, step: QuorumStep, after: Situatio
         # F5: the first nodes to start know nothing of the others.
         cleared = _NONE if config.startup_fencing else frozenset(config.names)
     with_site = step.nodes if step.kind == "lose-site" else _NONE
-    if isinstance(step.text, AtOnce):
-        with_site = cluster.nodes_in(*step.text.risk.sites)
+    with_site |= cluster.nodes_in(*step.given.hit_by("lose-site"))
     course = replace(
         course,
         in_lost_site=(course.in_lost_site | with_site) - started,
@@ -331,7 +332,7 @@ def _fenced(config: Config, course: Course) -> Iterator[Course]:
             fenced=course.fenced | (ending.fenced - course.reset),
             reset=course.reset | ending.reset,
             causes=(*course.causes, WHO_FENCES_FIRST) if ends[1:] else course.causes,
-            stages=(*course.stages, Stage(votes, ending, situation, course.view)),
+            stages=(*course.stages, Stage(votes, ending, situation, course.view, course.standby)),
         )
         ended = _with_overlap(ended, silent - off - situation.frozen)
         for one in ended.after_fencing(off):

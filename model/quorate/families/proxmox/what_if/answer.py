@@ -6,9 +6,11 @@ from dataclasses import replace
 from functools import lru_cache, partial
 from typing import Any
 
+from quorate.checker.data_loss import in_the_end
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail, Steps
 from quorate.families.corosync.explanation import as_json, listed, quorate_rings, vote_counts
-from quorate.families.corosync.waits import membership_change
+from quorate.families.corosync.waits import Settled, membership_changes
 from quorate.families.corosync.what_if.answer import quorum_in_words
 from quorate.families.corosync.what_if.partial import (
     faults_in_words,
@@ -48,10 +50,10 @@ _ASSUMPTIONS = (
 )
 
 
-def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatIf:
+def what_if(loaded: Loaded[Config], steps: Steps, detail: Detail, *, now: bool) -> WhatIf:
     """Simulate the steps, raising `InputError` for an invalid or impossible one."""
-    cluster, answer = loaded.config.cluster, partial(_from_healthy, loaded)
-    return starting(loaded, cluster, texts, answer, now=now, follows_reboots=True)
+    cluster, answer = loaded.config.cluster, partial(_from_healthy, loaded, detail)
+    return starting(loaded, cluster, steps, answer, now=now, detail=detail, follows_reboots=True)
 
 
 @lru_cache(maxsize=4)
@@ -59,28 +61,28 @@ def _simulator(config: Config) -> Simulator:
     return Simulator(config)
 
 
-def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
+def _from_healthy(loaded: Loaded[Config], detail: Detail, steps: Steps) -> WhatIf:
     config = loaded.config
     simulator = _simulator(config)
-    courses = simulator.run(texts)
+    courses = simulator.run(steps)
     reasons = [setting.reason for setting in config.cluster.unmodelled]
     reasons += [setting.told_for() for setting in config.unmodelled if not setting.guests]
     if reasons:
-        return WhatIf(loaded, texts, reason=reasons[0])
-    titles, effects = titles_of(texts, "All nodes are up."), []
-    for number in range(count_past(texts), len(texts) + 1):
+        return WhatIf(loaded, steps, reason=reasons[0])
+    titles, effects = titles_of(steps, "All nodes are up."), []
+    for number in range(count_past(steps), len(steps) + 1):
         possible = {_effects(config, course, number) for course in courses}
         effects.append(possible.pop() if len(possible) == 1 else "Several outcomes are possible.")
-    lines = course_of(texts, titles, effects)
+    lines = course_of(steps, titles, effects)
     endings = [[*_by_choice(simulator, course)] for course in courses]
     outcomes = [
-        _with_takeover(config, course, texts, _outcome(simulator, course, texts, titles))
+        _with_takeover(config, course, detail, _outcome(simulator, course, steps, titles))
         for same in endings
         for course in same
     ]
     outcomes = [*{repr((o.summary, o.details, o.data, o.violations)): o for o in outcomes}.values()]
     further = partial(
-        next_failure, config.cluster, texts, partial(_from_healthy, loaded), "HA guest"
+        next_failure, config.cluster, steps, partial(_from_healthy, loaded, detail), "HA guest"
     )
     kinds = courses[0].kinds
     assumed = (*_ASSUMPTIONS, *partial_assumptions(kinds))
@@ -93,14 +95,14 @@ def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
         )
     answer = WhatIf(
         loaded,
-        texts,
+        steps,
         outcomes,
         course=lines,
         isolated={node for course in courses for node in course.situation.isolated},
         assumptions=assumed,
         find_next_failure=None if has_partial(kinds) else further,
     )
-    has_reboot = any("reboot" in text.casefold() for text in texts)
+    has_reboot = any("reboot" in step.text.casefold() for step in steps)
     causes = {
         "the nodes that the HA manager chooses": any(same[1:] for same in endings),
         "how long a reboot takes": has_reboot and courses[1:],
@@ -113,27 +115,38 @@ def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
 
 
 def _with_takeover(
-    config: Config, course: Course, texts: Sequence[str], outcome: WhatIfOutcome
+    config: Config, course: Course, detail: Detail, outcome: WhatIfOutcome
 ) -> WhatIfOutcome:
-    change = membership_change(
-        config.cluster, texts, course.kinds, course.situation, outcome.running
-    )
-    if change is None:
+    """Add the wait after the last step, and the data that survives it."""
+    settled = [
+        Settled(step, stage.situation, quorate_rings(stage.now))
+        for step, stage in zip(course.steps, course.stages[1:], strict=True)
+    ]
+    changes = [*membership_changes(config.cluster, settled)]
+    if not (changes and (change := changes[-1])):
         return outcome
-    simulator, rules = _simulator(config), Rules.of(config)
-    hosts = {guest.id: frozenset({guest.node}) for guest in config.guests}
-    for guest in rules.started:
-        hosts[guest] = frozenset(s.node for s in simulator.statuses(course.stages[0], guest))
-    if change.from_any_start:
-        hosts |= {guest: nodes | hosts[guest] for guest, nodes in possible_hosts(rules).items()}
+    hosts = [_hosts(config, stage, detail) for stage in course.stages[:-1]]
     recovers_guest = any(
-        service.runs is not False and hosts[service.name] & change.lost
+        service.runs is not False and hosts[-1][service.name] & change.lost
         for service in outcome.services
     )
     wait = takeover_wait(config, change, recovers_guest=recovers_guest)
-    return replace(
-        outcome, wait=wait, losses=losses_of(config, change, hosts) if change.kind else {}
-    )
+    losses = [
+        losses_of(config, one, before) if one and one.kind else {}
+        for one, before in zip(changes, hosts, strict=True)
+    ]
+    return replace(outcome, wait=wait, losses=in_the_end(losses))
+
+
+def _hosts(config: Config, stage: Stage, detail: Detail) -> dict[str, Nodes]:
+    """Return the nodes that each guest may be on."""
+    simulator, rules = _simulator(config), Rules.of(config)
+    hosts = {guest.id: frozenset({guest.node}) for guest in config.guests}
+    for guest in rules.started:
+        hosts[guest] = frozenset(status.node for status in simulator.statuses(stage, guest))
+    if detail is Detail.ESTIMATE:
+        hosts |= {guest: nodes | hosts[guest] for guest, nodes in possible_hosts(rules).items()}
+    return hosts
 
 
 def _by_choice(simulator: Simulator, course: Course) -> Iterator[Course]:
@@ -167,7 +180,7 @@ def _effects(config: Config, course: Course, number: int) -> str:
 
 
 def _outcome(
-    simulator: Simulator, course: Course, texts: Sequence[str], titles: Sequence[str]
+    simulator: Simulator, course: Course, steps: Steps, titles: Sequence[str]
 ) -> WhatIfOutcome:
     config, last = simulator.config, course.stages[-1]
     cluster, rings = config.cluster, quorate_rings(last.now)
@@ -236,7 +249,7 @@ def _outcome(
         summary,
         details,
         data,
-        pictured(partial(_table, simulator, course, titles), texts, why, notes),
+        pictured(partial(_table, simulator, course, titles), steps, why, notes),
         services,
         data["reset"],
         votes=vote_counts(cluster, last.now),

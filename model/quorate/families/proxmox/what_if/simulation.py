@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from typing import Any
 
+from quorate.checker.faults import Step, steps_in
 from quorate.families.corosync.config import Cluster
 from quorate.families.corosync.explanation import Standings, quorate_rings
 from quorate.families.corosync.model import MOST_STATES, Simulation
@@ -86,7 +87,11 @@ class Course(QuorumCourse):
     dormant: Nodes = _NONE
     woken: tuple[tuple[str, Nodes, Nodes], ...] = ()
     ordered: Situation | None = None
-    kinds: frozenset[str] = frozenset()
+    steps: tuple[quorum.QuorumStep, ...] = ()
+
+    @property
+    def kinds(self) -> set[str]:
+        return set[str]().union(*map(kinds_of, self.steps))
 
 
 @dataclass(frozen=True)
@@ -232,7 +237,7 @@ class Simulator:
         """The nodes that are armed, whatever the manager has chosen."""
         return _NONE.union(*(frozenset.intersection(*map(_certainly_armed, s)) for s in states))
 
-    def run(self, texts: Sequence[str]) -> list[Course]:
+    def run(self, steps: Iterable[Step | str]) -> list[Course]:
         """Return every course of the steps, or raise `StepError` or `Undecided`."""
         config, votes = self.config, self.votes.initial()
         states = tuple((next(part.python.initial_states()),) for part in self.parts)
@@ -245,14 +250,14 @@ class Simulator:
             Rules.of(config).perhaps_armed,
         )
         start = self._staged(self._settled(self._synced(course)))
-        return [start, *follow(texts, start, self._all_step)][-1]
+        return [start, *follow(steps_in(steps), start, self._all_step)][-1]
 
-    def _all_step(self, courses: list[Course], text: str) -> list[Course]:
+    def _all_step(self, courses: list[Course], given: Step) -> list[Course]:
         if self.parts and any(quorate_rings(c.stages[-1].now)[1:] for c in courses):
             raise Undecided(
                 "quorate cannot simulate further steps after a split brain creates two HA managers"
             )
-        return self._staged(after for one in courses for after in self._step(one, text))
+        return self._staged(after for one in courses for after in self._step(one, given))
 
     def _staged(self, courses: Iterable[Course]) -> list[Course]:
         staged = []
@@ -264,12 +269,12 @@ class Simulator:
                 raise Undecided("too many sets of nodes may self-fence")
         return staged
 
-    def _step(self, course: Course, text: str) -> Iterator[Course]:
+    def _step(self, course: Course, given: Step) -> Iterator[Course]:
         cluster, own = self.config.cluster, course.situation
         ordered = course.ordered or own
         before = replace(own, frozen=ordered.frozen, killed=ordered.killed)
-        step = quorum.read_step(text, cluster, before, OWN_KINDS, fault_support(cluster))
-        course = replace(course, ordered=step.after, kinds=course.kinds | kinds_of(step))
+        step = quorum.read_step(given, cluster, before, OWN_KINDS, fault_support(cluster))
+        course = replace(course, ordered=step.after, steps=(*course.steps, step))
         step = replace(step, after=applied(own, before, step.after))
         dead = without(own, PMXCFS, LRM, CRM, WATCHDOG_MUX) & step.after.running
         if dead and step.kind != START_PROGRAM:

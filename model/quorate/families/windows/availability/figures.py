@@ -6,6 +6,7 @@ from functools import cached_property, partial
 from typing import Any, get_args
 
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail
 from quorate.families.kit.partial_downtime import Fate, partial_downtime
 from quorate.families.windows.availability.estimates import (
     Estimate,
@@ -281,7 +282,7 @@ class Figures:
             {CLUSTER_SERVICE: cluster.node_names},
             cluster.group_names,
             healthy=healthy_share(cluster, exposure),
-            what_if=partial(self.loaded.family.what_if, self.loaded, now=False),
+            what_if=partial(self.loaded.family.what_if, self.loaded, detail=Detail.OUTCOMES),
         )
         return replace(found, partial=faults)
 

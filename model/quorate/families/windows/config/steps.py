@@ -2,11 +2,12 @@
 
 import enum
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import assert_never
 
+from quorate.checker.faults import Step, steps_in
 from quorate.families.kit.names import (
     StepError as StepError,  # noqa: PLC0414
     names_in,
@@ -15,7 +16,6 @@ from quorate.families.kit.names import (
 from quorate.families.kit.steps import (
     MOST_STEPS as MOST_STEPS,  # noqa: PLC0414
     MOVE_KINDS,
-    Half,
     UnknownStep,
     check_commas,
     ends_in,
@@ -217,7 +217,7 @@ def witness_host(cluster: Cluster) -> frozenset[str]:
 
 
 def read_steps(
-    texts: Sequence[str],
+    given: Iterable[Step | str],
     cluster: Cluster,
     now: Snapshot | None = None,
     links: Sequence[SiteLink] | None = None,
@@ -232,10 +232,10 @@ def read_steps(
             f"allows, and this cluster has {len(cluster.nodes)}; use a smaller cluster"
         )
 
-    def take(earlier: list[ScriptStep], text: str) -> list[ScriptStep]:
+    def take(earlier: list[ScriptStep], next_step: Step) -> list[ScriptStep]:
         before = earlier[-1].after if earlier else Faulty.at_start(cluster, now)
         before = replace(before, failed_role="")
-        step = _step(text, cluster, before, links)
+        step = _step(next_step.text, cluster, before, links)
         _check_halted(step, cluster, before)
         after = _after(step, cluster, before)
         taken = [*earlier, replace(step, after=replace(after, frozen=after.frozen - after.off))]
@@ -243,10 +243,10 @@ def read_steps(
         return taken
 
     steps = list[ScriptStep]()
-    texts = texts if links is None else [*with_halves(texts)]
-    prefixes = follow(texts, list[ScriptStep](), take)
-    for number, text, (*_, step) in zip(numbers_of(texts), texts, prefixes, strict=True):
-        title = title_of(text) if isinstance(text, Half) else step.text
+    halves = steps_in(given) if links is None else (*with_halves(steps_in(given)),)
+    prefixes = follow(halves, list[ScriptStep](), take)
+    for number, half, (*_, step) in zip(numbers_of(halves), halves, prefixes, strict=True):
+        title = title_of(half) if half.reboot else step.text
         steps.append(replace(step, text=title, number=number))
         if step.may_restart and step.kind is StepKind.KILL:
             title = "Windows may restart the cluster service"

@@ -8,13 +8,13 @@ from typing import Any
 
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.fault_scope import FaultScope
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.groups.assumptions import Assumptions
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.positions import Places
 from quorate.families.windows.groups.state import CHOSEN_NODE, GroupsState, group_keys
-from quorate.system import Step, Trace, Value, action_name
+from quorate.system import Step as TraceStep, Trace, Value, action_name
 
 
 @dataclass(frozen=True)
@@ -85,7 +85,7 @@ class OwnNames:
     def _scope_at_places(self, scope: FaultScope) -> FaultScope:
         place = {name: str(number) for number, name in enumerate(self.places.nodes)}
         faults = (
-            SingleFault.of(fault.kind, *([place[name] for name in own] for own in fault.targets))
+            Step.of(fault.kind, *([place[name] for name in own] for own in fault.targets))
             for fault in scope.faults
         )
         return FaultScope(tuple(sorted(faults)), scope.excludes)
@@ -151,14 +151,16 @@ class _Renaming:
         steps = tuple(map(self._step, trace.steps))
         return Trace(self._state(trace.initial), steps, trace.loop_start)
 
-    def _step(self, step: Step) -> Step:
+    def _step(self, step: TraceStep) -> TraceStep:
         inputs = {
             self._drained.get(name, name): self._nodes(value)
             if name == CHOSEN_NODE or name in self._drained
             else value
             for name, value in step.inputs.items()
         }
-        return Step(self._action.get(step.action, step.action), inputs, self._state(step.state))
+        return TraceStep(
+            self._action.get(step.action, step.action), inputs, self._state(step.state)
+        )
 
     def _state(self, state: Mapping[str, Value]) -> dict[str, Value]:
         nodes = self._nodes

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from quorate.checker.claim import Acceptance
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.families.kit.accepted_faults import (
     BOTH_NAMES,
     LINES_NEED_NOTE,
@@ -51,7 +51,7 @@ def read_acceptances(rows: Sequence[Table], imported: Imported) -> Iterator[Acce
         )
 
 
-def read_fault(step: str, name: str, imported: Imported) -> SingleFault:
+def read_fault(step: str, name: str, imported: Imported) -> Step:
     """Parse a fault of the named property. Raises `StepError` with a remedy."""
     cluster = imported.cluster
     reader = FaultReader(

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import permutations
 
-from quorate.checker.faults import SingleFault, step_kind
+from quorate.checker.faults import Step, step_kind
 from quorate.checker.layout import (
     ClusterState,
     Layout,
@@ -158,26 +158,26 @@ def _of_membership(cluster: Cluster, moment: Moment, roles: Sequence[Group]) -> 
     return ClusterState(nodes, witness, [*seen.vote_counts()], fault=fault)
 
 
-def _fault_of(event: Event) -> SingleFault | None:
+def _fault_of(event: Event) -> Step | None:
     """Name the faults that the map would mistake for a crash or a partition, or overlook."""
     match event.label:
         case ActionLabel.SITE_FAILURE if event.site:
-            return SingleFault.of("lose-site", [event.site])
+            return Step.of("lose-site", [event.site])
         case ActionLabel.ISOLATION:
-            return SingleFault.of("isolate", event.nodes)
+            return Step.of("isolate", event.nodes)
         case ActionLabel.LINK_FAILURE if event.peer:
-            return SingleFault.of("disconnect", event.nodes, [event.peer])
+            return Step.of("disconnect", event.nodes, [event.peer])
         case ActionLabel.CRASH | ActionLabel.PLANNED_STOP if event.reboot:
-            return SingleFault.of("reboot", event.nodes)
+            return Step.of("reboot", event.nodes)
         case ActionLabel.PLANNED_STOP:
-            return SingleFault.of("shutdown" if event.shutdown else "stop", event.nodes)
+            return Step.of("shutdown" if event.shutdown else "stop", event.nodes)
         case ActionLabel.CRASH if event.halt is Halt.KILL:
-            return SingleFault.of("kill", [CLUSTER_SERVICE], event.nodes)
+            return Step.of("kill", [CLUSTER_SERVICE], event.nodes)
         case ActionLabel.CRASH if event.halt:
-            return SingleFault.of(step_kind(event.halt.value), event.nodes)
+            return Step.of(step_kind(event.halt.value), event.nodes)
         case ActionLabel.FORCE | ActionLabel.PATH_FAILURE:
             # The map has no such step, so it will not repeat the trace without it.
-            return SingleFault.of(event.label.value, event.nodes)
+            return Step.of(event.label.value, event.nodes)
         case _:
             return None
 
@@ -234,7 +234,7 @@ def _of_groups(run: GroupsRun, moment: groups.Moment, resources: Sequence[str]) 
 
     fault = None
     if event and event.node and event.label is GroupsLabel.DRAIN:
-        fault = SingleFault.of("drain", [event.node])
+        fault = Step.of("drain", [event.node])
     elif event and event.node and event.label is GroupsLabel.CUT_OFF:
-        fault = SingleFault.of("freeze" if event.node in seen.frozen else "isolate", [event.node])
+        fault = Step.of("freeze" if event.node in seen.frozen else "isolate", [event.node])
     return ClusterState({node: state_of(node) for node in run.cluster.node_names}, fault=fault)

@@ -8,10 +8,11 @@ from typing import Any
 
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail, Steps
 from quorate.checker.property_types import is_covered
 from quorate.checker.waits import Wait
 from quorate.errors import InputError
-from quorate.families.kit.steps import PAUSE, SLOW_REBOOT, UnknownStep
+from quorate.families.kit.steps import PAUSE, REPAIR_KINDS, SLOW_REBOOT, UnknownStep
 from quorate.families.windows.config import Group, WitnessKind
 from quorate.families.windows.config.copies import may_use
 from quorate.families.windows.config.exposure import links_of
@@ -40,7 +41,6 @@ from quorate.families.windows.what_if.picture import picture
 from quorate.families.windows.what_if.roles import DISK_FAILOVER, FORCED, Location, Roles
 from quorate.families.windows.what_if.witness_hosts import WitnessHost, combined, witness_hosts
 from quorate.report.text.what_if import (
-    FinalStep,
     OutcomePicture,
     Service,
     Violation,
@@ -63,7 +63,10 @@ _IN_SNAPSHOT = {
     "running-together",
     "misplaced-role",
 }
-_NO_FAULTS = {StepKind.DRAIN, StepKind.RESUME, StepKind.MOVE, StepKind.FORCE}
+_NO_FAULTS = {
+    *(kind for kind in StepKind if kind.value in REPAIR_KINDS),
+    *(StepKind.DRAIN, StepKind.MOVE, StepKind.FORCE, StepKind.START_PREVENTED),
+}
 _UNTIMED = {StepKind.KILL, StepKind.FAIL, StepKind.STALL_DISK}
 _NEVER_IDLE = {
     StepKind.DRAIN,
@@ -81,45 +84,49 @@ _NEVER_IDLE = {
 """They happen, even if the model of membership has no action for them."""
 
 
-def what_if(loaded: Loaded[Imported], texts: Sequence[str], *, now: bool) -> WhatIf:
+def what_if(loaded: Loaded[Imported], given: Steps, detail: Detail, *, now: bool) -> WhatIf:
     snapshot = _snapshot(loaded) if now else None
     if now:
         # The answer starts from the exported state, so it does not assume that this is repaired.
         loaded = replace(loaded, notes=tuple(n for n in loaded.notes if n.id not in _IN_SNAPSHOT))
     try:
-        return _answer(loaded, texts, snapshot)
+        return _answer(loaded, given, detail, snapshot)
     except UnknownStep as error:
-        return WhatIf(loaded, texts, reason=str(error))
+        return WhatIf(loaded, given, reason=str(error))
     except StepError as error:
         raise InputError(str(error)) from None
 
 
 def _answer(
     loaded: Loaded[Imported],
-    texts: Sequence[str],
+    given: Steps,
+    detail: Detail,
     snapshot: Snapshot | None,
     host: WitnessHost | None = None,
 ) -> WhatIf:
     config = loaded.config
-    steps = read_steps(texts, config.cluster, snapshot, links_of(config.cluster, config.exposure))
+    steps = read_steps(given, config.cluster, snapshot, links_of(config.cluster, config.exposure))
     script = Script(config.cluster, steps, snapshot)
     if hosts := [*witness_hosts(config, script)]:
-        cases = [(h, _answer(replace(loaded, config=h.config), texts, snapshot, h)) for h in hosts]
-        return combined(WhatIf(loaded, texts), cases)
+        cases = [
+            (h, _answer(replace(loaded, config=h.config), given, detail, snapshot, h))
+            for h in hosts
+        ]
+        return combined(WhatIf(loaded, given), cases)
     roles = {step.after.failed_role for step in steps if step.resource}
     for setting in config.unmodelled:
         if setting.affects_membership or any(_hides_dependents(setting, role) for role in roles):
-            return WhatIf(loaded, texts, reason=escaped(setting.reason))
+            return WhatIf(loaded, given, reason=escaped(setting.reason))
     if script.why_unknown is not None:
-        return WhatIf(loaded, texts, reason=script.why_unknown)
+        return WhatIf(loaded, given, reason=script.why_unknown)
     if not script.runs.first:
         raise InputError(
             "the nodes and votes in this export do not add up to a running cluster; export again "
             "once the cluster has settled, or leave out --now",
             loaded.source,
         )
-    is_final = host is not None or any(isinstance(text, FinalStep) for text in texts)
-    return _Answer(loaded, script, Outcomes(script), is_final, host).whole(texts)
+    is_final = host is not None or detail is not Detail.FULL
+    return _Answer(loaded, script, Outcomes(script), is_final, host).whole(given)
 
 
 def _hides_dependents(setting: Unmodelled, role: str) -> bool:
@@ -147,14 +154,14 @@ class _Answer:
     """Whether to skip the search for the smallest further failure."""
     host: WitnessHost | None = None
 
-    def whole(self, texts: Sequence[str]) -> WhatIf:
+    def whole(self, given: Steps) -> WhatIf:
         ends = self.outcomes.ends
         questions = (c.question for keys in ends.values() for c in self.outcomes.choices(keys[0]))
         outcomes = [*map(self._outcome, ends)]
         of_waits = (c for o in outcomes if o.wait for c in self._waits.conditions(o.wait))
         return WhatIf(
             self.loaded,
-            texts,
+            given,
             outcomes=outcomes,
             depends_on=[*dict.fromkeys(questions)],
             course=[*self._course()],
@@ -525,25 +532,28 @@ class _Answer:
         return Waits(self.loaded.config)
 
     def _wait(self, running: Running, locations: Mapping[str, Location]) -> Wait | None:
-        """Estimate the wait, if the steps are one fault in a healthy cluster."""
-        cluster, roles, now = self.script.cluster, self._placements[running], self.script.now
-        steps = [step for step in self.script.steps if step.kind is not StepKind.SERVICE_RECOVERY]
-        is_sick = now and (now.members != {*cluster.may_belong} or now.witness_works is False)
-        if len(steps) != 1 or steps[0].kind in _NO_FAULTS or is_sick:
+        """Estimate the wait after the last step, if that is a fault."""
+        cluster, roles, steps = self.script.cluster, self._placements[running], self.script.steps
+        own = [n for n, step in enumerate(steps) if step.kind is not StepKind.SERVICE_RECOVERY]
+        if not own or steps[last := own[-1]].kind in _NO_FAULTS:
             return None
         if len(running) != 1:
             return Wait()
-        [step], [members] = steps, running
+        step, [members] = steps[last], running
         online = [group for group in cluster.groups if locations[group.name].online is not False]
-        arrays = step.after.lost_arrays
+        arrays = step.after.lost_arrays - self.script.faulty[last].lost_arrays
         if step.kind in _UNTIMED:
             return NO_FORMULA
         if arrays and any(may_use(cluster, group, arrays) for group in online):
             return after_storage_loss(cluster, damage_of(self.script))
-        lost = frozenset(cluster.may_belong) - members
+        before = frozenset[str]().union(*(n for h in roles.histories for n in h.running[last]))
+        lost, absent = before - members, frozenset(cluster.may_belong) - before
         is_orderly = step.kind in {StepKind.SHUTDOWN, StepKind.STOP}
-        regroup = Regroup(members, lost, lost - step.after.off - step.after.frozen, is_orderly)
-        moved = (group for group in online if group.auto_start and roles.has_restarted(group))
+        cut_off = lost - step.after.off - step.after.frozen
+        regroup = Regroup(members, lost, cut_off, is_orderly, absent)
+        moved = [group for group in online if group.auto_start and roles.has_restarted(group)]
+        if last:  # An earlier step may have restarted a role that this one leaves alone.
+            moved = [g for g in moved if any(s.node in lost for s in roles.states_after(g, last))]
         reasons = (location.why for location in locations.values() if not location.is_modelled)
         doubts = (Wait(unknown=why) for why in reasons if lost or why == DISK_FAILOVER)
         return Wait.either([self._waits.after(regroup, moved), *doubts])

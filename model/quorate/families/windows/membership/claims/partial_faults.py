@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.checker.claim import Claim, Expectation, Topic
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.families.windows.config import (
     Cluster,
     Exposure,
@@ -169,7 +169,7 @@ def _of_site_link(cluster: Cluster, claim: Claim, link: str) -> Claim:
     return replace(
         claim,
         name=f"{SURVIVES}{CUT}({link.removeprefix(_LINK)})",
-        first_fault=SingleFault.of("lose-link", [link.removeprefix(_LINK)]),
+        first_fault=Step.of("lose-link", [link.removeprefix(_LINK)]),
         sentence=f"{what_keeps_running(cluster)} if the {link} fails",
         topic=LINK_QUORUM,
     )

@@ -8,7 +8,7 @@ cluster does nothing in between.
 from collections.abc import Iterator, Sequence
 
 from quorate.checker.claim import Claim, Topic
-from quorate.checker.faults import SingleFault
+from quorate.checker.faults import Step
 from quorate.families.windows.config import Cluster, Exposure, Requirements, Risk
 from quorate.families.windows.membership.assumptions import Assumptions, Faults
 from quorate.families.windows.membership.claims import covers, properties
@@ -72,7 +72,7 @@ def survives_risk(cluster: Cluster, assumptions: Assumptions) -> Claim:
     )
     return Claim(
         name=title_of(assumptions.risk),
-        first_fault=SingleFault.of("risk", [assumptions.risk]),
+        first_fault=Step.of("risk", [assumptions.risk]),
         sentence=f"{what_keeps_running(cluster)} when {written(assumptions.risk)} fails, and with "
         f"it {enumerated([*_taken(faults)] or ['no voter'])}{at_once}",
         topic=Topic.survival(f"the loss of {assumptions.risk}"),

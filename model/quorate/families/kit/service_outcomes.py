@@ -1,0 +1,275 @@
+"""The claims that each service survives a required sequence of steps, as `what-if` simulates it.
+
+The simulation finds every outcome of every sequence. Its results are the transitions of a small
+system, which gives the claims their counterexamples, trace lines and certificates.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property, lru_cache
+from typing import Any, ClassVar
+
+from quorate.checker.claim import Acceptance, Claim, Topic
+from quorate.checker.explanation import Outline, OutlineStep, heading, outline_data
+from quorate.checker.faults import Step, Steps
+from quorate.checker.model import Context
+from quorate.errors import InputError
+from quorate.families.kit.outcome_picture import event_of
+from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
+from quorate.system import (
+    Action,
+    ActionKind,
+    Always,
+    Boolean,
+    Enumeration,
+    Formula,
+    Sometimes,
+    System,
+    Trace,
+    Variable,
+)
+from quorate.system.connectives import And, Not, Or
+from quorate.text import LISTED, abridged, enumerated, written
+
+RECOVERY = "comes-back-after-crash"
+MOST_SEQUENCES = 1200
+_TOO_MANY = (
+    f"the faults can happen in more than {MOST_SEQUENCES} ways, so quorate cannot check each "
+    "service; require particular steps with what_if"
+)
+
+
+@dataclass(frozen=True)
+class SimulatedScenario:
+    """One `service` of the `subject` in some sequences of steps. A family derives its own class."""
+
+    family: ClassVar[str]
+    label = ""
+
+    subject: Any
+    service: str
+
+    def choices(self, earlier: Steps) -> Iterable[Step]:
+        """Return the steps that can come next. Those that are impossible by then are skipped."""
+        raise NotImplementedError
+
+    def answer(self, steps: Steps) -> WhatIf:
+        """Ask the family's `what-if`."""
+        raise NotImplementedError
+
+    def counts(self, steps: Steps) -> bool:
+        """Whether the services have to run after these steps."""
+        return True
+
+    @property
+    def doubt(self) -> str:
+        """Why the `choices` may leave out a harmful step, if they do."""
+        return ""
+
+    def sentences(self) -> Iterator[str]:
+        yield "the outcomes of the steps are those that quorate what-if simulates"
+        yield from self.simulated.assumptions
+
+    @property
+    def simulated(self) -> _Simulated:
+        # Equal subjects can differ in what is not stored, such as their acceptances.
+        return _simulated(replace(self, service=""), id(self.subject))
+
+    def model(self) -> _Model:
+        return _Model(self)
+
+    def symmetry_class(self, _: Claim) -> _Table:
+        sequences, stops = self.simulated.sequences, self.simulated.stops.get(self.service, ())
+        return _Table(tuple(map(_texts, sequences)), tuple(map(_texts, stops)))
+
+
+@dataclass
+class _Simulated:
+    """The possible `sequences` and their beginnings, and those after which each service `stops`.
+
+    `doubts` says why a service, or under "" any of them, may stop after others too.
+    """
+
+    sequences: list[Steps] = field(default_factory=list)
+    stops: dict[str, dict[Steps, None]] = field(default_factory=dict)
+    doubts: dict[str, str] = field(default_factory=dict)
+    assumptions: dict[str, None] = field(default_factory=dict)
+    conditions: dict[str, None] = field(default_factory=dict)
+
+    def add(self, answer: WhatIf) -> None:
+        self.assumptions |= dict.fromkeys(answer.assumptions)
+        self.conditions |= dict.fromkeys(answer.conditions)
+        if answer.reason:
+            self.doubts.setdefault("", answer.reason)
+        for _, service in _services_with_quorum(answer):
+            if service.may_stop:
+                self.stops.setdefault(service.name, {})[answer.steps] = None
+            elif service.why_unknown:
+                self.doubts.setdefault(service.name, service.why_unknown)
+
+
+@lru_cache(maxsize=16)
+def _simulated(scenario: SimulatedScenario, _identity: int) -> _Simulated:
+    simulated, waiting = _Simulated(), list[Steps]([()])
+    for earlier in waiting:
+        for step in scenario.choices(earlier):
+            if len(simulated.sequences) == MOST_SEQUENCES:
+                simulated.doubts[""] = _TOO_MANY
+                return simulated
+            try:
+                answer = scenario.answer((*earlier, step))
+            except InputError:
+                continue
+            simulated.sequences.append(answer.steps)
+            waiting.append(answer.steps)
+            if scenario.counts(answer.steps):
+                simulated.add(answer)
+    return simulated
+
+
+def _services_with_quorum(answer: WhatIf) -> Iterator[tuple[WhatIfOutcome, Service]]:
+    """Leave out the outcomes that refute the cluster's own property, which is one finding."""
+    for outcome in answer.outcomes:
+        has_quorum = outcome.running or any(count.has_quorum for count in outcome.votes)
+        if has_quorum and not (outcome.is_cut_off or outcome.running[1:]):
+            yield from ((outcome, service) for service in outcome.services)
+
+
+def _texts(steps: Steps) -> tuple[str, ...]:
+    return tuple(step.text for step in steps)
+
+
+@dataclass(frozen=True)
+class _Table:
+    """All that a model depends on, so that services with the same fate share one answer."""
+
+    sequences: tuple[tuple[str, ...], ...]
+    stops: tuple[tuple[str, ...], ...]
+
+    def renamed(self, trace: Trace, of: object) -> Trace:
+        if of != self:
+            raise ValueError("the traces belong to different systems")
+        return trace
+
+
+@dataclass(frozen=True)
+class _Model:
+    """The state has the steps so far, and whether the service may be stopped after them."""
+
+    scenario: SimulatedScenario
+    is_stopped = Variable("is_stopped", Boolean())
+
+    @cached_property
+    def _steps(self) -> Mapping[str, Step]:
+        return {steps[-1].text: steps[-1] for steps in self.scenario.simulated.sequences}
+
+    @cached_property
+    def turns(self) -> list[Variable]:
+        sort = Enumeration(("", *self._steps))
+        length = max(map(len, self.scenario.simulated.sequences), default=1)
+        return [Variable(f"step_{number}", sort) for number in range(1, length + 1)]
+
+    @cached_property
+    def system(self) -> System:
+        simulated, chosen = self.scenario.simulated, Variable("step", self.turns[0].sort)
+        stops, actions = simulated.stops.get(self.scenario.service, ()), []
+        for index, turn in enumerate(self.turns):
+            variables = [*self.turns[:index], chosen]
+            guard = (turn.term == 0, _is_among(simulated.sequences, variables))
+            updates = {turn.name: chosen.term, self.is_stopped.name: _is_among(stops, variables)}
+            actions.append(Action(f"step {index + 1}", ActionKind.FAULT, guard, updates, (chosen,)))
+        initial = (Not(self.is_stopped.term), *(turn.term == 0 for turn in self.turns))
+        return System("steps", (*self.turns, self.is_stopped), initial, tuple(actions))
+
+    def explanation(self, trace: Trace, context: Context) -> _Explanation:
+        steps = [*self._steps.values()]
+        taken = tuple(steps[step.inputs["step"] - 1] for step in trace.steps)
+        return _Explanation(self.scenario, taken, context)
+
+
+def _is_among(sequences: Iterable[Steps], variables: Sequence[Variable]) -> Formula:
+    """Return the formula that the values of the variables spell one of the sequences."""
+
+    def spells(steps: Steps) -> Formula:
+        pairs = zip(variables, steps, strict=True)
+        return And(*(variable.term == variable.value(step.text) for variable, step in pairs))
+
+    return Or(*(spells(steps) for steps in sequences if len(steps) == len(variables)))
+
+
+@dataclass(frozen=True)
+class _Explanation:
+    scenario: SimulatedScenario
+    steps: Steps
+    context: Context
+
+    @cached_property
+    def _stop(self) -> tuple[WhatIfOutcome, Service]:
+        found = _services_with_quorum(self.scenario.answer(self.steps))
+        return next((o, s) for o, s in found if s.name == self.scenario.service and s.may_stop)
+
+    def outline(self) -> Outline:
+        (_, service), count = self._stop, len(self.steps)
+        name, verb = written(service.name), "stops" if service.runs is False else "can stop"
+        listed = ", then ".join(f'"{written(step.text)}"' for step in self.steps)
+        events = (f"{s.text}." if s.parts else event_of(s.text, "witness") for s in self.steps)
+        conclusion = (
+            f"{name} {verb} after step {count} of {listed}.",
+            f"{name}: {service.text}.",
+        )
+        title = heading(self.context, self.scenario.subject.name, count, None)
+        return Outline(title, tuple(map(OutlineStep, ("All nodes are up.", *events))), conclusion)
+
+    def text(self) -> str:
+        return self.outline().text().removesuffix("\n")
+
+    def data(self) -> dict[str, Any]:
+        return outline_data(self.outline(), self.context, [None, *_texts(self.steps)])
+
+    def picture(self) -> str:
+        outcome, _ = self._stop
+        assert outcome.picture
+        return outcome.picture()
+
+
+def _keeps_running(model: _Model) -> Always:
+    return Always("comes-back", Not(model.is_stopped.term))
+
+
+def _all_steps_happened(model: _Model) -> Sometimes:
+    return Sometimes("all steps have happened", model.turns[-1].term != 0)
+
+
+def service_claim(scenario: SimulatedScenario, name: str, what: str, noun: str) -> Claim:
+    """Build the property `name`, that a service survives `what`. `noun` is the family's term."""
+    simulated, service = scenario.simulated, written(scenario.service)
+    ending = f"survive {what} if quorum remains"
+    return Claim(
+        name,
+        f"if one partition keeps quorum, {service} runs after each step of {what}",
+        f"quorum is of no use if none of the remaining nodes can run the {noun}",
+        f"{service} stays down",
+        scenario,
+        _keeps_running,
+        _all_steps_happened if simulated.sequences else None,
+        about=scenario.service,
+        topic=Topic(f"Do all {noun}s {ending}?", f"All {noun}s", ending),
+        topic_rank=12,
+        unconfirmed=tuple(simulated.conditions),
+        doubt=simulated.doubts.get(scenario.service) or simulated.doubts.get("", scenario.doubt),
+        is_milder_than_step=True,
+        depth_bound=max(map(len, simulated.sequences), default=1),
+    )
+
+
+def exempt(services: Collection[str], acceptances: Iterable[Acceptance]) -> list[str]:
+    """Return the services that need not survive several faults, because they need not one crash."""
+    groups = {a.group.casefold() for a in acceptances if a.claim == RECOVERY and not a.fault}
+    return [name for name in services if groups & {"", name.casefold()}]
+
+
+def left_out(services: Sequence[str]) -> Iterator[str]:
+    """Yield the line for `Family.not_checked` about the services that are `exempt`."""
+    if services:
+        names = enumerated(abridged([*map(written, services)], LISTED))
+        yield f"{names} after the required sequences of faults, because {RECOVERY} is accepted"
