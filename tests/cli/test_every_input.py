@@ -14,6 +14,7 @@ pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 CLUSTERS = (*WINDOWS, *LINUX)
 REFUSALS = {
     "audit": (CLUSTERS, "no cluster configuration was found under this folder"),
+    "maintenance": (CLUSTERS, "maintenance needs a cluster's files"),
     "availability": (CLUSTERS, "availability needs a cluster's files"),
     "convert": (WINDOWS, "needs no conversion|convert needs a cluster's files"),
     "verify": (("lamp.py", "lamp.vmt"), "if it describes a cluster, use quorate check"),

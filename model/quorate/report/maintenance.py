@@ -8,7 +8,7 @@ from typing import Any
 
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.family import Loaded
-from quorate.checker.faults import Detail, Step, Steps
+from quorate.checker.faults import Detail, Step, Steps, steps_in
 from quorate.checker.layout import Layout
 from quorate.checker.parallel.run import Limits
 from quorate.checker.procedure import Procedure
@@ -20,6 +20,8 @@ from quorate.report.topology import Host, hosts_of
 from quorate.workers.pool import NoResult, map_unordered
 
 POOL = "the storage pool"
+_TIMEOUTS = 5
+"""All questions together may use this many times the CPU time that is allowed for one."""
 _OUT_OF_TIME = f"the time limit was reached; {MORE_TIME}"
 
 
@@ -122,9 +124,9 @@ class Planner:
 
     def nodes_out(self, start: Effect) -> Iterator[NodeOut]:
         """Yield a row for each node that is up. `start` is the effect of no step."""
-        faults = single_faults(self.layout)
-        steps = (fault.single for fault in faults if fault.kind == "link" or not fault.is_partial)
-        further = [*dict.fromkeys(step for step in steps if step.kind != "shutdown")]
+        faults = (f for f in single_faults(self.layout) if f.kind == "link" or not f.is_partial)
+        # "split A" and "split B" can have the same sides, but differ in who reaches the witness.
+        further = steps_in(dict.fromkeys(f.step for f in faults if f.single.kind != "shutdown"))
         plans = {host.name: self._plan(host.name) for host in hosts_of(self.layout)}
         # The costs come first, because the time limit may end the questions.
         questions = [steps for out, back in plans.values() for steps in _stages(out, back)]
@@ -156,8 +158,8 @@ class Planner:
         effects: dict[Steps, Effect | None] = dict.fromkeys(
             questions, Effect(doubts={"": _OUT_OF_TIME})
         )
-        seconds = self.limits.seconds
-        answers = map_unordered(partial(_timed, self), questions, self.limits.processes, seconds)
+        limits, seconds = self.limits, _TIMEOUTS * self.limits.seconds
+        answers = map_unordered(partial(_timed, self), questions, limits.processes, limits.seconds)
         for index, answer in answers:
             if isinstance(answer, NoResult):
                 effects[questions[index]], used = Effect(doubts={"": answer.reason}), answer.seconds

@@ -1,10 +1,11 @@
 """Asks the families that run on corosync for their waits and data answers."""
 
+from unittest.mock import patch
+
 import quorate
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.faults import Detail, steps_in
 from quorate.checker.waits import Wait
-from quorate.families.kit.family import ClusterFamily
 
 
 def load(path, files, settings=""):
@@ -42,6 +43,7 @@ def unusual(loaded):
 def required(loaded):
     """Return the takeovers by their steps, after comparing any shortcut with the simulation."""
     quick = [*loaded.family.takeovers(loaded, required_only=True)]
-    simulated = ClusterFamily.takeovers(loaded.family, loaded, required_only=True)
+    with patch.object(type(loaded.family), "certain_takeover", return_value=None):
+        simulated = [*loaded.family.takeovers(loaded, required_only=True)]
     assert [one.to_json() for one in quick] == [one.to_json() for one in simulated]
     return {takeover.step: takeover for takeover in quick}

@@ -168,7 +168,7 @@ def test_what_if_now_starts_without_the_node_that_the_status_lacks(tmp_path, gol
     outcome = answer.outcomes[0]
     golden(outcome.summary)
     golden([line.partition(".")[0] for line in answer.course])
-    assert answer.steps == ["crash oak"]
+    assert answer.steps == steps_in(["crash oak"])
     assert "Current state" in outcome.picture()
     with pytest.raises(InputError, match="step 1, 'crash yew'"):
         loaded.family.what_if(loaded, steps_in(["crash yew"]), now=True)

@@ -44,6 +44,10 @@ class ServiceScenario(SimulatedScenario):
         return answer
 
     @property
+    def has_given_steps(self) -> bool:
+        return bool(self.faults.steps)
+
+    @property
     def doubt(self) -> str:
         has_device = self._family.cluster_of(self.subject).witness
         return _QDEVICE_SIDES if has_device and ("partition",) in self.faults.kinds else ""

@@ -50,12 +50,17 @@ class SimulatedScenario:
     service: str
 
     def choices(self, earlier: Steps) -> Iterable[Step]:
-        """Return the steps that can come next. Those that are impossible by then are skipped."""
+        """Return the steps that can come next."""
         raise NotImplementedError
 
     def answer(self, steps: Steps) -> WhatIf:
         """Ask the family's `what-if`."""
         raise NotImplementedError
+
+    @property
+    def has_given_steps(self) -> bool:
+        """Whether the user chose each step. Otherwise, those that are impossible are skipped."""
+        return True
 
     def counts(self, steps: Steps) -> bool:
         """Whether the services have to run after these steps."""
@@ -118,7 +123,9 @@ def _simulated(scenario: SimulatedScenario, _identity: int) -> _Simulated:
                 return simulated
             try:
                 answer = scenario.answer((*earlier, step))
-            except InputError:
+            except InputError as error:
+                if scenario.has_given_steps:
+                    simulated.doubts[""] = error.reason
                 continue
             simulated.sequences.append(answer.steps)
             waiting.append(answer.steps)

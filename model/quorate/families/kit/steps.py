@@ -224,7 +224,9 @@ def read_step(
         elif "standby" in own:
             reason += '; to move all services off a node, write "standby NODE"'
         raise UnknownStep(reason)
-    if kind in {"standby", "maintenance"} and kind not in own and "switchover" in support.kinds:
+    # To Patroni, a pause means that it stops managing the cluster.
+    is_drain = kind == "standby" and bare(word_and_rest(given.text)[0]) != "pause"
+    if is_drain and kind not in own and "switchover" in support.kinds:
         drained = _plain_step(given, kind, cluster, before, [kind]).nodes
         return TakenStep(given, "switchover", frozenset(), before, drained=drained)
     if kind == "start" and support.programs and names_program(rest, cluster.names):

@@ -293,8 +293,10 @@ class ReviewBuilder:
 
     def _maintenance(self) -> Iterator[Section]:
         loaded, survey = self.checked.loaded, self._outcomes.survey
-        if survey and 0 < len(survey.hosts) <= MOST_NODES_IN_PAIRS:
-            limits = Limits(min(self.seconds, MAP_SECONDS), self.processes)
+        # The table needs about as many answers as the map's pairs, so it shares their limits.
+        has_pairs = survey and any(faults[1:] for faults in survey.answers)
+        if survey and has_pairs and len(survey.hosts) <= MOST_NODES_IN_PAIRS:
+            limits = Limits(self.seconds, self.processes)
             planner = Planner(loaded, survey.layout, loaded.family.procedure(loaded.config), limits)
             html = render(__package__, "maintenance.html.j2", plan=Maintenance.of(planner))
             yield Section("maintenance", "Maintenance", html)

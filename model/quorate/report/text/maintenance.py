@@ -151,7 +151,7 @@ class Maintenance:
         if self.reason:
             return escaped(f"It is unknown whether each node can be taken out: {self.reason}.")
         opening = "Any one node can be taken out without stopping a service or losing data"
-        if any(node.exposed_to for node in self.nodes):
+        if any(node.exposures for node in self.nodes):
             return f"{opening}, unless something else fails meanwhile."
         return f"{opening}."
 
@@ -215,7 +215,7 @@ def _are_alike(one: NodeOut, other: NodeOut) -> bool:
     """Whether each node is to the other what the other is to it, and both are so to the rest."""
 
     def with_peer(node: NodeOut, peer: NodeOut) -> dict[object, Effect]:
-        own = (tuple(sorted(peer.host.names)),)
+        own = ((peer.host.name,),)
         return {f.kind if f.targets == own else f: effect for f, effect in node.exposures.items()}
 
     has_same_cost = one.cost == other.cost and bool(one.moves) == bool(other.moves)

@@ -15,6 +15,9 @@ from quorate.text import written
 type Event = tuple[str, Nodes]
 """An action of `spec.Membership`, and the nodes that it is about."""
 
+_DRAINS = ("standby", "maintenance", "end-standby", "end-maintenance")
+"""These steps change no vote."""
+
 
 @dataclass(frozen=True)
 class QuorumStep(TakenStep):
@@ -22,7 +25,7 @@ class QuorumStep(TakenStep):
 
 
 def read_steps(
-    steps: Iterable[Step | str], cluster: Cluster, own: Collection[str] = ()
+    steps: Iterable[Step | str], cluster: Cluster, own: Collection[str] = _DRAINS
 ) -> list[QuorumStep]:
     """Parse what-if steps. Raises `StepError` for the first unreadable or impossible step."""
     start = QuorumStep.at_start(cluster)

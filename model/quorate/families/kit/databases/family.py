@@ -339,7 +339,10 @@ class DatabaseFamily[D: Database](SpecFamily[D]):
             and self.partial_parts(config, claim.name) is None
         ):
             return reason or "quorate does not model this property for this configuration"
-        return reason or volatile.why_unknown(config, read_steps(steps, config))
+        taken = read_steps(steps, config)
+        if any(step.drained for step in taken):
+            return 'a required scenario cannot drain a database host; write "switchover NODE"'
+        return reason or volatile.why_unknown(config, taken)
 
     def _from_healthy(
         self, loaded: Loaded[D], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL

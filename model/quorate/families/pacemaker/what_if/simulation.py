@@ -1,21 +1,31 @@
 """Runs the placement spec in Python for `what-if`, without merging any units."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import lru_cache
 from itertools import combinations, islice
 
 from quorate.families.kit.scenario import ask
 from quorate.families.kit.steps import Undecided
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config
-from quorate.families.pacemaker.cut import cut_for
+from quorate.families.pacemaker.cut import Cut, cut_for
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.units import Key
 from quorate.spec.instance import SpecInstance
-from quorate.spec.interpreter import Interpreter
+from quorate.spec.interpreter import Interpreter, SpecState
 
 Placed = Mapping[Key, frozenset[str]]
 
 MOST_PLACEMENTS = 5000
+
+
+@lru_cache(maxsize=256)
+def _model(config: Config, goals: tuple[Key, ...]) -> tuple[Cut, SpecInstance, SpecState]:
+    """Building the instance takes longer than placing its units."""
+    cut = cut_for(scheduler_of(config), goals, merge=False)
+    whole = spec.LimitedPlacement if cut.is_limited else spec.Placement
+    instance = SpecInstance(whole, cut.sizes, cut.constants)
+    return cut, instance, next(Interpreter(instance).initial_states())
 
 
 def placements(
@@ -26,9 +36,7 @@ def placements(
     the first. The goals must be modelled (`Scheduler.why_unknown`). Unmanaged resources are placed
     as others are."""
     scheduler = scheduler_of(config)
-    cut = cut_for(scheduler, goals, merge=False)
-    whole = spec.LimitedPlacement if cut.is_limited else spec.Placement
-    instance = SpecInstance(whole, cut.sizes, cut.constants)
+    cut, instance, start = _model(config, (*goals,))
     units = {key: instance.member(spec.Unit, name) for key, name in cut.unit.items()}
     hosts = {node: instance.member(spec.Host, name) for name, node in cut.nodes.items()}
     order: list[Key] = []
@@ -62,7 +70,6 @@ def placements(
         rules.lost = {hosts[node] for node in lost}
         return [*islice(choices(rules, {}), 1 if seen else MOST_PLACEMENTS + 1)]
 
-    start = next(Interpreter(instance).initial_states())
     outcomes: list[Placed] = ask(instance, start, search)
     if len(outcomes) > MOST_PLACEMENTS:
         raise Undecided("there are too many possible placements to simulate")

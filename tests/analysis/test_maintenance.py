@@ -1,0 +1,157 @@
+"""`quorate maintenance`, compared with the `what-if` of the same steps."""
+
+import json
+from pathlib import Path
+from random import Random
+
+import pytest
+
+import quorate
+from quorate.checker.family import Loaded
+from quorate.checker.faults import steps_in
+from quorate.checker.installed import family_named
+from quorate.checker.parallel.run import Limits
+from quorate.report.faults import single_faults
+from quorate.report.maintenance import Planner
+from quorate.report.text.maintenance import Maintenance
+from tests.cli.running import quorate as run
+from tests.families.test_check_and_what_if_agree import GENERATORS
+from tests.sweeping import TIMES, more
+
+CASES = Path(__file__).parents[1] / "testdata" / "maintenance"
+
+
+@pytest.fixture
+def example(tmp_path):
+    def write(name):
+        folder = tmp_path / name
+        folder.mkdir()
+        assert run("init", name, cwd=folder).returncode == 0
+        return next(folder.glob(f"{name}*"))
+
+    return write
+
+
+def exposures(plan):
+    return {node["node"]: node["exposed_to"] for node in plan.to_json()["nodes"]}
+
+
+def test_only_the_nodes_of_a_confined_address_are_exposed(golden):
+    plan = quorate.maintenance(CASES / "five.crm")
+    assert exposures(plan) == {
+        "w1": ["crash w2", "isolate w2"],
+        "w2": ["crash w1", "isolate w1"],
+        **{name: [] for name in ("w3", "w4", "w5")},
+    }
+    assert plan.exit_code == 0
+    golden("\n".join(plan.lines()))
+
+
+def test_the_secondaries_of_an_availability_group_go_first(golden):
+    plan = quorate.maintenance(CASES / "patch-night.toml")
+    assert [*exposures(plan)] == ["DB3", "DB4", "DB1", "DB2"]
+    assert "crash DB1" in exposures(plan)["DB2"]
+    golden("\n".join(plan.lines()))
+
+
+def test_a_node_that_a_resource_needs_cannot_be_taken_out(tmp_path):
+    text = (CASES / "five.crm").read_text(encoding="utf-8") + "location only2 vip -inf: w2\n"
+    (tmp_path / "one.crm").write_text(text, encoding="utf-8")
+    finished = run("maintenance", "one.crm", "--json", cwd=tmp_path)
+    stopped = {node["node"]: node["stops"] for node in json.loads(finished.stdout)["nodes"]}
+    assert finished.returncode == 1
+    assert {name: stops for name, stops in stopped.items() if stops} == {"w1": ["vip"]}
+
+
+def test_an_unmodelled_setting_leaves_the_answer_unknown(tmp_path):
+    text = (CASES / "five.crm").read_text(encoding="utf-8") + "property maintenance-mode=true\n"
+    (tmp_path / "paused.crm").write_text(text, encoding="utf-8")
+    plan = quorate.maintenance(tmp_path / "paused.crm")
+    assert (plan.exit_code, "maintenance-mode" in plan.reason) == (3, True)
+
+
+def test_a_group_with_manual_failover_is_moved_by_hand(tmp_path):
+    text = (CASES / "patch-night.toml").read_text(encoding="utf-8")
+    (tmp_path / "manual.toml").write_text(text.replace("automatic", "manual"), encoding="utf-8")
+    plan = quorate.maintenance(tmp_path / "manual.toml")
+    last = plan.to_json()["nodes"][-1]
+    assert last["steps"] == ["move Shop to DB2", "standby DB1", "shutdown DB1"]
+    assert plan.exit_code == 0
+
+
+@pytest.mark.parametrize(
+    ("name", "command"),
+    [
+        ("campus-cluster", "Get-StorageJob"),
+        ("pacemaker-drbd", "drbdadm status"),
+        ("proxmox-ceph", "ceph status"),
+        ("proxmox-pair", "pvesr status"),
+        ("corosync-three-nodes", "corosync-quorumtool"),
+        ("etcd-three-zones", "etcdctl endpoint status"),
+        ("patroni-synchronous", "patronictl list"),
+        ("sentinel-three-hosts", "INFO replication"),
+    ],
+)
+def test_a_recommended_design_passes_and_says_what_to_wait_for(example, name, command):
+    plan = quorate.maintenance(example(name))
+    assert plan.exit_code == 0
+    assert command in "\n".join(plan.lines())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", ["corosync-qdevice", "pacemaker-drbd", "proxmox-pair", "patroni-synchronous"]
+)
+def test_check_rejects_the_exposures_with_the_suggested_requirement(example, tmp_path, name):
+    path, settings = example(name), tmp_path / "night.toml"
+    settings.write_text(f"[survives]\n{quorate.maintenance(path).requirement}", encoding="utf-8")
+    results = quorate.check(path, supplement=settings, fixes=False).results
+    assert any("reboot-then-crash" in r.title and r.verdict == "refuted" for r in results)
+
+
+def harms(loaded, steps):
+    """Return what can be down or lost according to `what-if`, or None if it has no answer."""
+    try:
+        answer = loaded.family.what_if(loaded, steps_in(steps))
+    except quorate.InputError:
+        return None
+    found = set()
+    for outcome in answer.outcomes:
+        found |= {("down", name) for name in outcome.outages}
+        found |= {("violation", violation.kind) for violation in outcome.violations}
+        for name, data in outcome.losses.items():
+            ranks = {"recent-writes": [1], "all": [1, 2]}.get(data.loss.value, [])
+            found |= {("data", name, rank) for rank in ranks}
+    return None if answer.reason else found
+
+
+def assert_agrees(loaded):
+    family, config = loaded.family, loaded.config
+    layout = family.layout(config)
+    plan = Maintenance.of(Planner(loaded, layout, family.procedure(config), Limits()))
+    faults = [f.step for f in single_faults(layout) if not f.is_partial and f.action != "shut down"]
+    assert len(plan.nodes) == len(layout.nodes)
+    for node in plan.to_json()["nodes"]:
+        if (while_out := harms(loaded, node["steps"])) is None:
+            assert node["reason"]
+            continue
+        is_down = any(harm[0] == "down" for harm in while_out - harms(loaded, []))
+        assert node["stops_cluster"] or node["stops"] or not is_down
+        for fault in faults if ("down", "") not in while_out else ():
+            alone, both = harms(loaded, [fault]), harms(loaded, [*node["steps"], fault])
+            if None not in (alone, both):
+                is_exposed = ("down", "") not in alone and bool(both - alone - while_out)
+                assert (fault in node["exposed_to"]) == is_exposed, (node["node"], fault)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [0, 1, *more(range(2, TIMES))])
+@pytest.mark.parametrize("kind", GENERATORS)
+def test_each_row_of_a_generated_cluster_agrees_with_what_if(tmp_path, kind, seed):
+    assert_agrees(Loaded(family_named(kind), GENERATORS[kind](Random(seed), tmp_path), ""))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["availability-group-dr", "file-server", "sql-no-witness"])
+def test_each_row_of_a_windows_cluster_agrees_with_what_if(example, name):
+    assert_agrees(quorate.load(example(name)))
