@@ -103,6 +103,11 @@ def promise_of(name: str, types: PropertyTypes | None) -> Promised | None:
     return declared.promises if declared else None
 
 
+def is_about_writes(name: str, types: PropertyTypes | None) -> bool:
+    """Return whether a counterexample to the property shows a lost write."""
+    return is_covered(name, ("no-lost-write", "no-loss-on-restart"), types)
+
+
 def is_guarantee(name: str, types: PropertyTypes | None) -> bool:
     """Return whether a cluster must not lose the property."""
     declared = type_of(name, types)

@@ -16,6 +16,12 @@ from quorate.checker.faults import quoted
 from quorate.checker.note_types import InConfig
 from quorate.checker.notes import Note, NoteKind, worst_first
 from quorate.checker.objectives import Estimate
+from quorate.checker.property_types import (
+    Promised,
+    PropertyTypes,
+    is_about_writes,
+    promise_of,
+)
 from quorate.checker.qualifiers import Qualifier
 from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code
@@ -31,6 +37,7 @@ from quorate.report.text.results import FEW, Folded, is_shown_by, some
 from quorate.text import LISTED, abridged, capital, enumerated, escaped
 lazy from quorate.checker.advice import has_edits
 
+_OUTAGES = {Promised.QUORUM, Promised.SERVICE, Promised.SERVICE_GIVEN_QUORUM}
 _ANY_SETTINGS_FILE = "a settings file (--with)"
 """Stands for the file's name in the remedies of a family, which does not know the input's paths."""
 
@@ -162,7 +169,9 @@ class ReportBuilder:
         worded = map(self._worded, estimate.conditions)
         conditions = {text: "" for text in worded if text not in report.conditions}
         assumed = [f"This assumes that {', and that '.join(conditions)}."] if conditions else []
-        summary = estimate.summary(is_data_at_risk=any(map(_risks_data, self._counted)))
+        types = self.loaded.family.property_types
+        is_data_at_risk = any(_risks_data(result, types) for result in self._counted)
+        summary = estimate.summary(is_data_at_risk=is_data_at_risk)
         return replace(
             report,
             findings=sorted((*report.findings, *findings), key=lambda finding: finding.mark.rank),
@@ -422,11 +431,11 @@ def _defect_of(result: Result) -> Note | None:
     return next((note for note in notes if note.text == result.reason), None)
 
 
-def _risks_data(result: Result) -> bool:
+def _risks_data(result: Result, types: PropertyTypes | None) -> bool:
     """Whether a counterexample shows more than an outage, such as a lost write or a wrong order."""
-    if result.claim.name.startswith(("no-lost-write", "no-loss")):
+    if is_about_writes(result.claim.name, types):
         return result.mark in {Mark.FAIL, Mark.WARNING, Mark.ACCEPTED}
-    return result.mark is Mark.FAIL and not result.claim.name.startswith(("survives", "comes-back"))
+    return result.mark is Mark.FAIL and promise_of(result.claim.name, types) not in _OUTAGES
 
 
 def _is_unknown(question: Question) -> bool:

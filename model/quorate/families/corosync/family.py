@@ -15,12 +15,15 @@ from typing import Any, ClassVar
 
 from quorate.checker.claim import Claim
 from quorate.checker.family import Chapter, Edit, Loaded, OnRequest
-from quorate.checker.faults import Detail, Step, Steps
+from quorate.checker.faults import Detail, Step, Steps, step_kind
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, PlacedNode
 from quorate.checker.model import Scenario, Subject
 from quorate.checker.notes import Note
 from quorate.checker.procedure import CatchUp, Procedure
+from quorate.checker.property_types import (
+    fault_kind,
+)
 from quorate.checker.takeovers import Takeover
 from quorate.checker.trace_lines import Replayed
 from quorate.errors import Place
@@ -164,8 +167,8 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
         """
         cluster, failover = self.cluster_of(config), self.failover(config)
         helped = {name for name, _, _ in partial.remedies(cluster, failover, "")}
-        unwanted = tuple(fault for fault, times in cluster.promises.partial if not times)
-        helped = {name for name in helped if not name.endswith(unwanted)}
+        unwanted = {step_kind(fault) for fault, times in cluster.promises.partial if not times}
+        helped = {name for name in helped if fault_kind(name, PROPERTIES) not in unwanted}
         for name in cluster.partial_properties:
             is_required = cluster.promises.requires(name)
             is_wanted = on_request != (is_required or name in helped)

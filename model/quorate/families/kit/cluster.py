@@ -183,8 +183,8 @@ class Promises:
 
     def requires(self, name: str) -> bool:
         """Return whether the user requires this property about a partial fault."""
-        times = dict(self.partial).get(name.removeprefix("survives-"))
-        return bool(times) or name in self.properties
+        counted = (f"survives-{fault}" for fault, times in self.partial if times)
+        return name in {*counted, *self.properties}
 
     def times(self, fault: Fault) -> int:
         return dict(self.written).get(fault, DEFAULT_PROMISES.get(fault, 0))

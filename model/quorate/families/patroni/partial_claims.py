@@ -4,12 +4,17 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Any
 
+from quorate.checker.property_types import (
+    is_about_writes,
+    promise_of,
+)
 from quorate.families.etcd.claims import RECENT_LOG
 from quorate.families.kit import spec_model
 from quorate.families.kit.partial.problem import partial_kinds
 from quorate.families.kit.promises import Faults
 from quorate.families.patroni import claims, partial_spec
 from quorate.families.patroni.config import PatroniCluster
+from quorate.families.patroni.property_types import PROPERTIES
 from quorate.system import Ceases
 
 QUICK_ELECTION = "the DCS elects a leader, and Patroni finds a working server, within retry_timeout"
@@ -65,7 +70,7 @@ def parts(config: PatroniCluster, name: str) -> dict[str, Any]:
     if name == "survives-rolling-restart" and not all(m.rewinds for m in config.members):
         clean = "the primary shuts down cleanly, so no member needs pg_rewind"
         return {"assuming": clean, "unconfirmed": (clean,)}
-    if name.startswith("survives"):
+    if promise_of(name, PROPERTIES):
         return {}
     own: dict[str, Any] = {"mutants": [partial_spec.ReplacesLivePrimary]}
     if not config.is_synchronous:
@@ -80,9 +85,9 @@ def parts(config: PatroniCluster, name: str) -> dict[str, Any]:
         own["assumptions"] = tuple(assumed)
         assumed[0] += " as long as its Patroni keeps running"
         own["assuming"] = ", and ".join(assumed)
-    elif name.startswith("no-lost-write") and config.promises_writes:
+    elif is_about_writes(name, PROPERTIES) and config.promises_writes:
         own["assuming"] = claims.CLIENTS
-    if name.startswith("no-lost-write") and config.dynamic.synchronous_mode == "quorum":
+    if is_about_writes(name, PROPERTIES) and config.dynamic.synchronous_mode == "quorum":
         own["doubt"] = "quorate does not model lagging quorum standbys together with partial faults"
     return own
 

@@ -323,7 +323,7 @@ def place_of(config: Config, claim: Claim) -> Place | None:
         return next(filter(None, _recovery_places(config, claim.about)), None)
     if not isinstance(scenario, GuestScenario) or not (scenario.rule or scenario.guests):
         return quorum.place_of(config.cluster, claim)
-    if claim.name.startswith("no-dual-activity"):
+    if scenario.setting in {"anything", "forced"}:
         return quorum.place_of(config.cluster, replace(claim, topic=quorum.SPLIT_BRAIN))
     if scenario.rule:
         return config.places.get(scenario.rule)

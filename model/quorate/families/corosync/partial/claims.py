@@ -8,8 +8,12 @@ from typing import Any
 from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.checker.family import ByHand, Commands, Edit
 from quorate.checker.fault_scope import FaultAction, Restrictable
-from quorate.checker.faults import step_kind
+from quorate.checker.faults import FAULT_STEPS, step_kind
 from quorate.checker.model import Context, Explanation
+from quorate.checker.property_types import (
+    fault_kind,
+    promise_of,
+)
 from quorate.checker.specs.claims import spec_claim
 from quorate.families.corosync import proof
 from quorate.families.corosync.advice import another_link
@@ -194,14 +198,13 @@ def partial_claim(cluster: Cluster, name: str, failover: Failover | None) -> Cla
     """Return the claim for one of `Cluster.partial_properties`."""
     if name == AFTER_FREEZE and failover:
         return PartialScenario(cluster, "freeze", failover=failover).claim()
-    if name.startswith("survives-"):
-        fault = name.removeprefix("survives-")
+    fault = next(own for own in _FAULTS if FAULT_STEPS[own] == fault_kind(name, PROPERTIES))
+    if promise_of(name, PROPERTIES):
         times = dict(cluster.promises.partial).get(fault) or 1
         if fault == "cut":
             return PartialScenario(cluster, fault, times, cluster.link_count, cluster.bonds).claim()
         return PartialScenario(cluster, fault, min(times, len(cluster.nodes))).claim()
     # `why_undecidable` keeps this claim from the engines, so its model is never used.
-    fault = name.rpartition("-")[2]
     return _claim(
         PartialScenario(cluster, fault),
         "survives",
@@ -218,7 +221,7 @@ def partial_claim(cluster: Cluster, name: str, failover: Failover | None) -> Cla
 
 def why_undecidable(cluster: Cluster, name: str, *, has_services: bool) -> str | None:
     """Return why the specs cannot decide the named property for this cluster, or None."""
-    is_safety, is_cut = name.startswith("no-"), name == SURVIVES_CUT
+    is_safety, is_cut = not promise_of(name, PROPERTIES), name == SURVIVES_CUT
     divides = is_cut and is_severed_pair(cluster)
     reasons: dict[str | None, object] = {
         "corosync runs no services; add your Pacemaker or Proxmox VE configuration": (

@@ -10,6 +10,9 @@ from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Chapter, Edit, Loaded
 from quorate.checker.faults import Detail, Steps
 from quorate.checker.layout import Placed
+from quorate.checker.property_types import (
+    fault_kind,
+)
 from quorate.checker.takeovers import Takeover
 from quorate.checker.trace_lines import Replayed
 from quorate.checker.waits import Wait
@@ -56,7 +59,8 @@ def _never_writes(_claim: Claim) -> str:
 EVERY_COPY = DataAnswer(DataLoss.ALL, "every node that stores the data is down")
 NO_FORMULA = Wait(unknown="quorate has no formula for a partial partition or a stalled disk")
 SUPERVISOR = Wait(unknown="the files do not show how soon the process is restarted")
-_REFUTED_BY_PLACEMENT = ("survives-crash", "survives-isolation")
+_REFUTED_BY_PLACEMENT = ({("crash",)}, {("isolation",)})
+"""The kinds of fault whose repetition the placement of the hosts can refute by itself."""
 _WORDS: Mapping[str, Mapping[str, Any]] = {
     "no_split_brain": {"why": "two leaders would make conflicting decisions"},
     "no_dual_activity": {
@@ -154,7 +158,11 @@ class Database(Cluster):
 def _is_counted(config: Database, claim: Claim) -> bool:
     """Whether the placement may refute the claim despite the unknown settings."""
     is_uncertain = config.is_outline or bool(config.failure_condition)
-    return is_uncertain and claim.name.partition("(")[0] in _REFUTED_BY_PLACEMENT
+    scenario = claim.scenario
+    if not (is_uncertain and isinstance(scenario, ClusterScenario)):
+        return False
+    is_survival = isinstance(claim.shown, Shown) and claim.shown.method == "survives"
+    return is_survival and {*scenario.faults.kinds} in _REFUTED_BY_PLACEMENT
 
 
 def _unused(name: str, names: Sequence[str]) -> str:
@@ -188,7 +196,7 @@ class DatabaseFamily[D: Database](SpecFamily[D]):
         Unless `is_promised` is set, a refutation only produces a warning.
         """
         expectation = Expectation.HOLDS if is_promised else Expectation.OPEN
-        words = _WORDS.get(parts.get("name", method).partition("(")[0].replace("-", "_"), {})
+        words = _WORDS.get(parts.get("name", method).replace("-", "_"), {})
         if method == "no_lost_write" and self._volatile_copies(config):
             sentence = summary(getattr(self.spec, method))
             parts |= {"sentence": sentence, "shown_along": ("write", "delete_pods")}
@@ -364,15 +372,20 @@ class DatabaseFamily[D: Database](SpecFamily[D]):
             yield edit, risk_in_words(name)
 
     def places(self, config: D, claims: Sequence[Claim]) -> Sequence[Place | None]:
-        return [place_of(config, config.programs, claim.name) for claim in claims]
+        return [
+            place_of(config, config.programs, claim.name, self.property_types) for claim in claims
+        ]
 
     def place_of_fix(self, config: D, edit: Edit[D], claim: Claim) -> Place | None:
         old, new = config.programs, edit.config.programs
         if old == new:
             changed = changed_places(config, edit.config, config.placement)
         else:
-            changed = member_places(config, config.placement, old, new, claim.name)
-        return best_place(changed, place_of(config, config.programs, claim.name))
+            is_of_sites = fault_kind(claim.name, self.property_types) == "lose-site"
+            changed = member_places(config, config.placement, old, new, is_of_sites=is_of_sites)
+        return best_place(
+            changed, place_of(config, config.programs, claim.name, self.property_types)
+        )
 
     def placement(self, config: D) -> Sequence[Placed]:
         return config.placement

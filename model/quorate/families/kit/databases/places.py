@@ -16,6 +16,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import is_dataclass
 
 from quorate.checker.layout import Placed
+from quorate.checker.property_types import (
+    PropertyTypes,
+    fault_kind,
+    is_about_writes,
+)
 from quorate.errors import Place
 from quorate.families.kit.cluster import Cluster, Nodes
 from quorate.families.kit.fix_places import changed_fields
@@ -23,16 +28,20 @@ from quorate.families.kit.fix_places import changed_fields
 _VOTERS = ("etcd", "sentinel")
 
 
-def place_of(cluster: Cluster, programs: Mapping[str, Nodes], name: str) -> Place | None:
+def place_of(
+    cluster: Cluster, programs: Mapping[str, Nodes], name: str, types: PropertyTypes | None
+) -> Place | None:
     """Return the place for the named property. `programs` has the nodes of each program."""
-    places = [*map(cluster.places.get, _suspects(cluster, programs, name))]
+    places = [*map(cluster.places.get, _suspects(cluster, programs, name, types))]
     if "drain" in name and cluster.scheduling:
         places[:0] = (budget.place for budget in cluster.scheduling.budgets or ())
     return next(filter(None, places), None)
 
 
-def _suspects(cluster: Cluster, programs: Mapping[str, Nodes], name: str) -> Iterator[str]:
-    if name.startswith(("no-lost-write", "no-loss")):
+def _suspects(
+    cluster: Cluster, programs: Mapping[str, Nodes], name: str, types: PropertyTypes | None
+) -> Iterator[str]:
+    if is_about_writes(name, types):
         yield from (own for own in programs if own != "sentinel" and cluster.volatile(own))
     if name.startswith("no-"):
         yield from sorted(filter(name.startswith, cluster.places), key=len, reverse=True)
@@ -41,7 +50,7 @@ def _suspects(cluster: Cluster, programs: Mapping[str, Nodes], name: str) -> Ite
         # A majority needs three voters to survive a fault, and a failover needs two copies.
         yield from (p for p, nodes in programs.items() if len(nodes) < (3 if p in _VOTERS else 2))
         yield "failover"
-        yield "site" if name.startswith("survives-site") else "machine"
+        yield "site" if fault_kind(name, types) == "lose-site" else "machine"
     yield from (*_VOTERS, *programs)
 
 
@@ -81,13 +90,14 @@ def member_places(
     placement: Sequence[Placed],
     before: Mapping[str, Nodes],
     after: Mapping[str, Nodes],
-    name: str,
+    *,
+    is_of_sites: bool,
 ) -> Iterator[Place | None]:
     """Yield where members move or are added, given the nodes of each program."""
     for program in (program for program in before if before[program] != after.get(program)):
         gone = sorted(before[program].difference(after.get(program, ())))
         rows = [row for row in placement if row.node in gone]
-        if name.startswith("survives-site"):
+        if is_of_sites:
             places = [row.zone.place for row in rows if row.zone]
             places += map(cluster.places.get, (*(f"{host}.site" for host in gone), "site"))
         elif cluster.scheduling and not gone:

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.checker.property_types import is_covered
+from quorate.families.corosync.claims import QuorumScenario
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.config import ALL, Concern, FenceDevice
@@ -80,6 +81,10 @@ def no_dual_activity(config: Config, resource: Resource) -> Claim:
     )
 
 
+def _hits_only_witness(scenario: object) -> bool:
+    return isinstance(scenario, QuorumScenario) and {*scenario.faults} == {("witness",)}
+
+
 def with_doubt(config: Config, claim: Claim) -> Claim:
     """The claim, with any doubt or condition that the files raise about its fencing assumptions."""
     scenario = claim.scenario
@@ -87,7 +92,7 @@ def with_doubt(config: Config, claim: Claim) -> Claim:
     if not isinstance(scenario, PacemakerScenario):
         # A device that switches off the wrong machine is a second fault.
         is_survival = is_covered(claim.name, ("survives-*",), PROPERTIES)
-        if is_survival and not claim.name.startswith("survives-witness"):
+        if is_survival and not _hits_only_witness(scenario):
             concern = "quorum"
     elif scenario.kind in ("takeover", "race", "crash"):
         concern = scenario.kind

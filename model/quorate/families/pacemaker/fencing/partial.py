@@ -3,12 +3,16 @@
 from collections.abc import Iterable
 
 from quorate.checker.claim import Claim
+from quorate.checker.property_types import (
+    promise_of,
+)
 from quorate.families.corosync.partial.claims import SURVIVES_CUT, is_severed_pair
 from quorate.families.corosync.partial.config import Failover
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.doubts import doubt_about
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.property_types import PROPERTIES
 from quorate.families.pacemaker.units import Key
 
 
@@ -65,7 +69,7 @@ def always_taken(config: Config, key: Key) -> set[str]:
 def why_quorum_is_not_enough(config: Config, name: str) -> str | None:
     """Return why fencing, rather than quorum, decides the named survival property, or None."""
     cluster = config.corosync
-    if not name.startswith("survives-") or (name == SURVIVES_CUT and not is_severed_pair(cluster)):
+    if not promise_of(name, PROPERTIES) or (name == SURVIVES_CUT and not is_severed_pair(cluster)):
         return None
     is_ignored = config.no_quorum_policy == "ignore" or not cluster.has_provider
     if is_ignored or (
