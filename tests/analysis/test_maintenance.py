@@ -15,10 +15,12 @@ from quorate.report.faults import single_faults
 from quorate.report.maintenance import Planner
 from quorate.report.text.maintenance import Maintenance
 from tests.cli.running import quorate as run
+from tests.cli.test_guides import fitted
 from tests.families.test_check_and_what_if_agree import GENERATORS
 from tests.sweeping import TIMES, more
 
-CASES = Path(__file__).parents[1] / "testdata" / "maintenance"
+ROOT = Path(__file__).parents[2]
+CASES = ROOT / "tests" / "testdata" / "maintenance"
 
 
 @pytest.fixture
@@ -155,3 +157,16 @@ def test_each_row_of_a_generated_cluster_agrees_with_what_if(tmp_path, kind, see
 @pytest.mark.parametrize("name", ["availability-group-dr", "file-server", "sql-no-witness"])
 def test_each_row_of_a_windows_cluster_agrees_with_what_if(example, name):
     assert_agrees(quorate.load(example(name)))
+
+
+def test_the_manual_shows_what_the_command_prints(example, rewrite):
+    path, page = example("availability-group-dr"), ROOT / "docs" / "maintenance.md"
+    command = f"$ quorate maintenance {path.name}\n"
+    output = fitted(run("maintenance", path.name, cwd=path.parent).stdout)
+    shown = page.read_text(encoding="utf-8")
+    before, _, rest = shown.partition(command)
+    printed = before + command + output + rest[rest.index("```") :]
+    if rewrite:
+        page.write_text(printed, encoding="utf-8")
+    else:
+        assert printed == shown

@@ -175,7 +175,7 @@ def test_a_failure_that_no_model_has_is_not_guessed():
 @pytest.mark.parametrize(
     ("path", "step", "reason"),
     [
-        (THREE, "standby node1", "does not model this step here"),
+        (THREE, "reboot node1", "does not model this step here"),
         (SQL, "reboot SQL1", "does not model this step here"),
         (THREE, "isolate node1 for 5s", "cannot have a duration.*objectives.ride_out"),
         (SQL, "isolate SQL1 for 1m 30s", "cannot have a duration.*objectives.ride_out"),
