@@ -43,15 +43,37 @@ quorum {
 """
 """It survives no crash, and a name is markup."""
 
+WITNESS_IN_EAST = """\
+name = "ERP"
+version = "2022"
+sites = ["East", "West"]
+nodes = [
+    { name = "HV1", site = "East" },
+    { name = "HV2", site = "East" },
+    { name = "HV3", site = "West" },
+    { name = "HV4", site = "West" },
+]
+quorum.mode = "node-and-file-share-majority"
+witness.site = "East"
+survives.site = 1
+
+[[groups]]
+name = "Web"
+stateless = true
+resources = [{ name = "Server", kind = "Generic Service" }]
+"""
+
 
 @cache
 def reviewed(name):
-    """The review of an example or of `ROOMS`, and the text of its page."""
+    """The review of an example or of a text above, and the text of its page."""
     with tempfile.TemporaryDirectory() as scratch, pytest.MonkeyPatch.context() as patch:
         patch.setattr("quorate.report.html.review.MAP_SECONDS", MAP_SECONDS)
         folder = Path(scratch)
         if name == "rooms":
             (folder / "corosync.conf").write_text(ROOMS, encoding="utf-8")
+        elif name == "east":
+            (folder / "east.toml").write_text(WITNESS_IN_EAST, encoding="utf-8")
         else:
             assert command("init", name, cwd=folder).returncode == 0
         [path] = folder.glob("[!.]*")

@@ -15,7 +15,7 @@ from quorate.drawing.looks import Look
 from quorate.report.faults import steps_of
 from quorate.report.html.replays import FixResult, Replay
 from quorate.report.html.review import MAP_SECONDS, page as page_of
-from tests.report.html.mapped import EXAMPLES, reviewed, what_if
+from tests.report.html.mapped import EXAMPLES, WITNESS_IN_EAST, reviewed, what_if
 from tests.report.html.test_page_in_a_browser import browser
 from tests.sweeping import one_in
 
@@ -125,27 +125,6 @@ def test_a_failing_review_opens_on_its_counterexample_and_is_never_green(opened)
     assert page.locator(".view:not([hidden]) [data-look=down]").count() == 1
     page.get_by_role("button", name="Show the healthy cluster").click()
     assert page.inner_text(".outcome.note #map-verdict strong") == "Cluster is up."
-
-
-WITNESS_IN_EAST = """\
-name = "ERP"
-version = "2022"
-sites = ["East", "West"]
-nodes = [
-    { name = "HV1", site = "East" },
-    { name = "HV2", site = "East" },
-    { name = "HV3", site = "West" },
-    { name = "HV4", site = "West" },
-]
-quorum.mode = "node-and-file-share-majority"
-witness.site = "East"
-survives.site = 1
-
-[[groups]]
-name = "Web"
-stateless = true
-resources = [{ name = "Server", kind = "Generic Service" }]
-"""
 
 
 def test_the_fix_keeps_the_fault_and_shows_it_being_survived(opened, tmp_path, monkeypatch):
@@ -282,3 +261,25 @@ def test_a_volume_fails_with_the_site_that_holds_it(opened, tmp_path):
     for site, look in ((first, "down"), (second, "")):
         copies = page.locator(f'.view:not([hidden]) [data-box="site {site}"] .storage li').all()
         assert {copy.get_attribute("data-look") for copy in copies} == {look}
+
+
+def stretched(opened, *parts):
+    page = opened("stretched-cluster")
+    for name in parts:
+        part(page, name).click()
+    return page
+
+
+def test_a_second_fault_that_must_not_come_too_soon_is_not_a_plain_success(opened):
+    page = stretched(opened, "site East")
+    assert "The cloud witness fails" in page.locator("#map-next button").all_inner_texts()
+    part(page, "witness ").click()
+    assert page.inner_text(".outcome.warning #map-verdict").splitlines() == [
+        "Cluster is up, but timing matters.",
+        (
+            "The cluster stops if the second fault happens before the votes are adjusted. "
+            "Otherwise, the same nodes always keep quorum, but role placement can vary."
+        ),
+    ]
+    row = page.locator("#faults tr", has=page.get_by_text("Site East fails", exact=True))
+    assert "The cloud witness fails (timing)." in row.text_content()

@@ -207,6 +207,8 @@ def _fatal_after(survey: Survey, first: Faults) -> str:
             is_complete &= fate is not Fate.UNKNOWN
             if fate in _FATAL:
                 fatal.append(second.title)
+            elif survey.timing.get((*first, second)):
+                fatal.append(f"{second.title} (timing)")
     if fatal:
         return " ".join(f"{title}." for title in dict.fromkeys(fatal))
     return "none" if is_complete else "none is known"
@@ -260,10 +262,17 @@ def _answer(
         outcomes.sort(key=lambda outcome: bool(outcome.hypothesis))
     titles = [f"Outcome {n + 1} of {len(outcomes)}" for n in range(len(outcomes))]
     titled = zip(["Outcome"] if answer.certain else titles[:MOST_OUTCOMES], outcomes, strict=False)
+    mark, text = verdict.mark, capital(verdict.text(service))
+    remark = _certainty(answer, service, has_faults=bool(faults))
+    if timing := verdict.fate is not Fate.STOPS and survey.timing.get(faults[:2]):
+        remark = f"{timing} Otherwise, {remark[0].lower()}{remark[1:]}"
+        if verdict.fate is Fate.RUNS:
+            mark, text = "warning", f"{text}, but timing matters"
     return {
-        "mark": verdict.mark,
-        "verdict": capital(verdict.text(service)),
-        "remark": shared.number(escaped(_certainty(answer, service, has_faults=bool(faults)))),
+        "mark": mark,
+        "verdict": text,
+        "isHarmful": mark == "fail" or bool(timing),
+        "remark": shared.number(escaped(remark)),
         "assumed": shared.number(escaped("; ".join(answer.assumptions))),
         "outcomes": [shared.number(_outcome(survey, faults, *own, shared)) for own in titled],
     }

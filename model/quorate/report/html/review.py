@@ -22,7 +22,7 @@ from quorate.checker.takeovers import Takeover
 from quorate.drawing.dot import Cutout
 from quorate.errors import Place
 from quorate.report.builder import questions
-from quorate.report.faults import answers_to, present_state
+from quorate.report.faults import Faults, answers_to, present_state
 from quorate.report.files.renderer import Render
 from quorate.report.findings import Finding, Report
 from quorate.report.html.answers import Answer
@@ -260,6 +260,10 @@ class ReviewBuilder:
         family = self.checked.loaded.family
         return family.states(run.explanation) if isinstance(family, Mappable) else ()
 
+    def timing(self, config: Any, pairs: Sequence[Faults]) -> Mapping[Faults, str]:
+        """A warning for each pair of faults that does more harm in quick succession."""
+        return {}
+
     def plan(self) -> Picture | None:
         """A drawing of the cluster."""
         return None
@@ -319,9 +323,10 @@ class ReviewBuilder:
         loaded, as_it_is = self.checked.loaded, self._outcomes.survey
         if as_it_is is None:
             return None
-        repaired = None
+        as_it_is, repaired = self._timed(as_it_is, loaded.config), None
         if repair := self._repair:
             repaired = replace(self._outcomes, loaded=replace(loaded, config=repair.config)).survey
+            repaired = repaired and self._timed(repaired, repair.config)
         replays = [*self._replays(review, as_it_is, repaired)]
         failures = [
             one for one in review.report.by_cause.marked(Mark.FAIL) if one.results and not one.note
@@ -347,6 +352,10 @@ class ReviewBuilder:
         return ClusterMap(
             as_it_is, repaired, change, replays, loaded.arguments, present, opening, after_fix
         )
+
+    def _timed(self, found: Survey, config: Any) -> Survey:
+        pairs = [faults for faults in found.answers if len(faults) == 2]
+        return replace(found, timing=self.timing(config, pairs))
 
     @cached_property
     def _repair(self) -> Repair | None:

@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import permutations
 from math import inf
@@ -32,12 +32,14 @@ the work is far too low."""
 @dataclass(frozen=True)
 class Survey:
     """The `answers` that were found, with that of no fault. A text says why faults cannot happen
-    in this order. `left_out` says which were not asked; it is empty if all were."""
+    in this order. `left_out` says which were not asked; it is empty if all were. The answers let
+    the cluster settle between two faults, and `timing` warns of pairs for which that matters."""
 
     layout: Layout
     faults: Sequence[Fault]
     answers: Mapping[Faults, WhatIf | str]
     left_out: str
+    timing: Mapping[Faults, str] = field(default_factory=dict)
 
     @cached_property
     def hosts(self) -> list[Host]:

@@ -39,6 +39,8 @@ from quorate.families.windows.review.patching import patching
 from quorate.families.windows.review.placements import Placement, placements
 from quorate.families.windows.review.recovery import DataSection
 from quorate.families.windows.review.survival import Survival, survival
+from quorate.families.windows.review.timing import timing_of
+from quorate.report.faults import Faults
 from quorate.report.html.answers import Answer
 from quorate.report.html.pages import Picture, render
 from quorate.report.html.review import ReviewBuilder, Section, Simplification, StepDetail
@@ -75,6 +77,13 @@ class WindowsReview(ReviewBuilder):
 
     def states(self, run: Run) -> Sequence[ClusterState]:
         return states_of(run.explanation, self.imported.cluster.groups)
+
+    def timing(self, config: Imported, pairs: Sequence[Faults]) -> Mapping[Faults, str]:
+        if not (pairs and (survived := self._survival)):
+            return {}
+        if config is not self.imported:
+            survived = survival(config.cluster, config.exposure, self.seconds)
+        return {pair: timing_of(survived, pair) for pair in pairs}
 
     def plan(self) -> Picture | None:
         if not self.imported.is_witness_known:

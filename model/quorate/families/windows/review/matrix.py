@@ -22,7 +22,7 @@ class PairCell:
     """What happens after two incidents.
 
     `in_turn` is for one after the other, with time to settle between them. `at_once` is for both
-    together; None if that is known to be no worse in either order. `without` names groups
+    together; None if that is known to be no worse. `without` names groups
     that may have no node left, though each incident alone leaves them one. `then` says what else is
     true after one and then the other. `second` describes the second incident if it differs from
     what the column says, as when another one of several alike nodes fails. If `cut_off`, the only
@@ -150,7 +150,7 @@ class Matrix:
                 then = cell.second or second.example
                 if cell.in_turn.impact.is_stop:
                     pairs.setdefault(pair, Stopping(f"{first.example}, and then {then}", 2))
-                elif cell.at_once is not None and cell.at_once.impact.is_stop:
+                elif cell.word == TIMING and not second.after[row].in_turn.impact.is_stop:
                     both = f"{first.example}, and at the same time {then}"
                     happens = "any two nodes crash at once" if self.any_two_stop else both
                     pairs.setdefault(pair, Stopping(happens, 2, at_once=True))

@@ -127,6 +127,16 @@ class Survival:
             and any(isinstance(incident, SharedRisk) for row in rows for incident in row),
         )
 
+    def too_soon(self, row: Incidents, other: Incidents) -> Impact | None:
+        """The impact if `other` follows `row` before the cluster reacts; None if it is no worse."""
+        analysis = self.analysis
+        at_once = analysis.impact(row, other, at_once=True)
+        if not at_once.worse_than(analysis.impact(row, other)):
+            return at_once if at_once is Impact.UNKNOWN else None
+        # `at_once` covers both orders, so it may stop only because the opposite order does.
+        is_new = at_once.worse_than(analysis.impact(other, row))
+        return at_once if is_new or analysis.stopping(row, other, at_once=True) else None
+
     @property
     def _any_two_crashes_stop(self) -> bool:
         """Whether the cluster stops whichever two nodes crash at once, although others are left."""
@@ -153,12 +163,7 @@ class Survival:
             return MatrixCell(impact, anchor(shown) if shown is not None else None)
 
         def pair(other: Incidents) -> PairCell:
-            in_turn, turned = cell(row, other), cell(other, row)
-            at_once = cell(row, other, at_once=True)
-            worse = at_once.impact.worse_than(in_turn.impact) and at_once.impact.worse_than(
-                turned.impact
-            )
-            worse |= at_once.impact is Impact.UNKNOWN
+            in_turn = cell(row, other)
             known = in_turn.impact not in {Impact.UNKNOWN, Impact.NOTHING_LEFT}
             offline = offline_groups(simulator, product(row, other) if known else ()).names
             no_node = self._without_node(row, other, offline) if offline else ()
@@ -170,7 +175,7 @@ class Survival:
             cut_off |= known and is_cut_off
             return PairCell(
                 in_turn,
-                at_once if worse else None,
+                cell(row, other, at_once=True) if self.too_soon(row, other) else None,
                 named_groups(no_node),
                 then,
                 second,

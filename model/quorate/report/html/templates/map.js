@@ -61,7 +61,7 @@
   // Suggestions come from the stored answers, so that the map can show every one of them.
   function harmfulAfter(faults) {
     const losses = view().faults.filter(({ action, part }) => action === "fail" && !part.startsWith("connection "));
-    return losses.filter((fault) => faultOf(fault.step) === fault && answerTo([...faults, fault])?.mark === "fail");
+    return losses.filter((fault) => faultOf(fault.step) === fault && answerTo([...faults, fault])?.isHarmful);
   }
 
   function suggestion(fault) {
