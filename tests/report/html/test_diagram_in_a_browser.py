@@ -131,6 +131,7 @@ def test_the_map_opens_with_the_owner_in_the_files(opened, tmp_path):
     assert part(page, "node HV01").inner_text().split() == ["HV01", "down"]
     assert part(page, "node HV02").inner_text().split()[-1] == "APP01"
     page.get_by_label("Show the hypothetical healthy start").check()
+    page.reload()
     assert "has quorum" in part(page, "node HV01").inner_text()
 
 
@@ -139,7 +140,7 @@ def test_the_worst_outcome_is_the_first(opened, path, step):
     loaded = quorate.load(path)
     outcomes = loaded.family.what_if(loaded, [step], now=False).outcomes
     worst, best = sorted(outcomes, key=lambda outcome: bool(outcome.running))
-    page = opened("", f"#fault={step}", page_with(path, step))
+    page = opened("", f"?fault={step}", page_with(path, step))
     assert page.inner_text("#map-summary") == f"Outcome 1 of 2: {worst.summary}."
     page.locator("#map-steps button").last.click()
     assert page.inner_text("#map-summary") == f"Outcome 2 of 2: {best.summary}."
@@ -184,11 +185,11 @@ def test_the_kill_menu_and_the_other_actions_exclude_each_other(opened):
     ],
 )
 def test_each_partition_has_its_vote_count(opened, path, step, expected):
-    assert votes(opened("", f"#fault={step}", page_with(path, step))) == expected
+    assert votes(opened("", f"?fault={step}", page_with(path, step))) == expected
 
 
 def test_replication_follows_a_failover(opened):
-    page = opened("", "#fault=isolate db1", page_with(STANDBY, "isolate db1"))
+    page = opened("", "?fault=isolate db1", page_with(STANDBY, "isolate db1"))
     assert ends(page, ".stream") == [["node db3", "node db2"]]
     assert ends(page, ".broken") == [["node db1", f"node {n}"] for n in ("db2", "db3", "vote")]
 

@@ -100,7 +100,7 @@ def test_the_keyboard_chooses_a_fault_and_the_address_keeps_it(opened):
     part(page, f"node {marked_up}").focus()
     page.keyboard.press("Enter")
     page.get_by_role("switch").check()
-    page = opened("rooms", "#" + page.url.partition("#")[2])
+    page = opened("rooms", "?" + page.url.partition("?")[2])
     assert marked_up in page.inner_text("[role=status] #map-faults")
     assert part(page, f"node {marked_up}").get_attribute("aria-pressed") == "true"
     assert with_quorum(page) == {"ash"}
@@ -124,6 +124,7 @@ def test_a_failing_review_opens_on_its_counterexample_and_is_never_green(opened)
     assert page.inner_text(".outcome.fail #map-summary") == page.inner_text("header .headline")
     assert page.locator(".view:not([hidden]) [data-look=down]").count() == 1
     page.get_by_role("button", name="Show the healthy cluster").click()
+    page.reload()
     assert page.inner_text(".outcome.note #map-verdict strong") == "Cluster is up."
 
 
@@ -154,7 +155,7 @@ def test_the_fix_keeps_the_fault_and_shows_it_being_survived(opened, tmp_path, m
 def test_a_loss_of_data_does_not_look_healthy(opened):
     review = reviewed("sql-no-witness")[0].review
     [loss] = (own for own in review.map.replays if own.title == "no-lost-write of SQL")
-    page = opened("sql-no-witness", f"#play={loss.anchor}")
+    page = opened("sql-no-witness", f"?play={loss.anchor}")
     damaged = page.inner_text(".view:not([hidden]) [data-look=wrong]")
     assert "SQL Server: data lost" in damaged
     assert "Log disk: offline" in damaged
@@ -171,7 +172,7 @@ def test_a_loss_of_data_does_not_look_healthy(opened):
     fix_result = FixResult.of(result, useless, review.report, loss.faults)
     assert fix_result.mark is Mark.FAIL
     cluster_map = replace(review.map, replays=[replace(loss, fix_result=fix_result)])
-    page = opened("", f"#play={loss.anchor}&repaired", page_of(replace(review, map=cluster_map)))
+    page = opened("", f"?play={loss.anchor}&repaired", page_of(replace(review, map=cluster_map)))
     assert page.inner_text(".outcome.fail #map-verdict strong") == "Not fixed."
 
 
@@ -184,7 +185,7 @@ def test_a_failure_that_the_map_cannot_draw_is_still_shown_first(opened):
 
 def test_every_suggested_fault_can_be_shown(opened):
     for number in range(2):
-        page = opened("corosync-qdevice", "#fault=lose-witness")
+        page = opened("corosync-qdevice", "?fault=lose-witness")
         assert page.locator("#map-next button").count() == 2
         page.locator("#map-next button").nth(number).click()
         assert page.inner_text("#map-verdict strong") == "Cluster is down."
@@ -192,7 +193,7 @@ def test_every_suggested_fault_can_be_shown(opened):
 
 
 def test_a_counterexample_plays_on_the_map(opened):
-    page = opened("rooms", "#map")
+    page = opened("rooms", "?play=")
     page.locator("#run-1").get_by_role("link", name="Play it on the map").click()
     page.wait_for_function("() => document.getElementById('map-replay').value")
     assert page.inner_text("#map-faults") == "Start."
@@ -201,7 +202,7 @@ def test_a_counterexample_plays_on_the_map(opened):
     assert page.locator(".view:not([hidden]) [data-look=down]").count() == 1
 
 
-@pytest.mark.parametrize("address", ["#fault=nothing&at=-3", "#play=constructor&at=99", "#at=x"])
+@pytest.mark.parametrize("address", ["?fault=nothing&at=-3", "?play=constructor&at=99", "?at=x"])
 def test_a_foreign_address_shows_the_healthy_cluster(opened, address):
     assert opened("rooms", address).inner_text("#map-faults") == "No fault."
 
@@ -218,8 +219,8 @@ def test_the_map_fits_a_phone_and_is_a_table_on_paper(opened):
 
 
 def test_paper_has_the_cluster_as_it_is_whatever_was_chosen(opened):
-    healthy = opened("rooms", "#map").inner_text(".drawing")
-    page = opened("rooms", "#fault=crash+ash&repaired=yes")
+    healthy = opened("rooms", "?play=").inner_text(".drawing")
+    page = opened("rooms", "?fault=crash+ash&repaired=yes")
     chosen = page.inner_text(".drawing")
     page.evaluate("dispatchEvent(new Event('beforeprint'))")
     assert page.inner_text(".drawing") == healthy != chosen
@@ -237,7 +238,7 @@ def test_a_phone_has_the_map_and_its_verdict_in_the_first_screen(opened):
 
 
 def test_a_node_without_quorum_is_amber(opened):
-    page = opened("rooms", "#fault=isolate+ash")
+    page = opened("rooms", "?fault=isolate+ash")
     assert part(page, "node ash").get_attribute("data-look") == "waiting"
 
 
@@ -245,7 +246,7 @@ def test_the_cause_has_a_dark_mark_of_its_own(opened):
     review = reviewed("rooms")[0].review
     state = ClusterState({"ash": PartState(Look.ACTIVE, "online", cause="<b>a ban")})
     cluster_map = replace(review.map, replays=[Replay("run", "", [("", state)])])
-    page = opened("rooms", "#play=run", page_of(replace(review, map=cluster_map)))
+    page = opened("rooms", "?play=run", page_of(replace(review, map=cluster_map)))
     mark = page.locator(".cause:visible")
     assert mark.inner_text() == "cause: <b>a ban"
     assert mark.evaluate("one => getComputedStyle(one).backgroundColor") == "rgb(140, 16, 64)"
@@ -257,7 +258,7 @@ def test_a_volume_fails_with_the_site_that_holds_it(opened, tmp_path):
     path = Path(quorate.__file__).parent / "families/windows/examples/stretched-cluster.toml"
     first, second, *_ = quorate.load(path).config.cluster.storage[0].sites
     [review] = quorate.review(path, output=tmp_path / "review").reviews
-    page = opened("", f"#fault=lose-site+{first}", review.page.read_text("utf-8"))
+    page = opened("", f"?fault=lose-site+{first}", review.page.read_text("utf-8"))
     for site, look in ((first, "down"), (second, "")):
         copies = page.locator(f'.view:not([hidden]) [data-box="site {site}"] .storage li').all()
         assert {copy.get_attribute("data-look") for copy in copies} == {look}
@@ -283,3 +284,34 @@ def test_a_second_fault_that_must_not_come_too_soon_is_not_a_plain_success(opene
     ]
     row = page.locator("#faults tr", has=page.get_by_text("Site East fails", exact=True))
     assert "The cloud witness fails (timing)." in row.text_content()
+
+
+def test_the_faults_outlast_a_link_to_another_section_and_a_reload(opened):
+    page = stretched(opened, "site East", "node HV3")
+    page.get_by_role("link", name="Waits and data loss").click()
+    page.reload()
+    assert page.url.endswith("?fault=lose-site+East&fault=crash+HV3#takeovers")
+    assert page.inner_text("#map-faults") == "Site East fails. Then: HV3 crashes."
+
+
+def test_the_map_follows_the_history(opened):
+    page = stretched(opened)
+    page.get_by_role("link", name="Show on the map").click()
+    played = page.inner_text("#map-faults")
+    page.go_back()
+    assert page.url.endswith("page.html")
+    assert page.inner_text("#map-faults") == "No fault." != played
+    page.go_forward()
+    assert page.inner_text("#map-faults") == played
+
+
+def test_a_link_moves_the_page_and_the_focus_to_the_map_every_time(opened):
+    page = stretched(opened)
+    page.click("#faults summary")
+    for name in ("Show on the map", "Show on the map", "HV4 is isolated"):
+        link = page.get_by_role("link", name=name, exact=True)
+        link.evaluate("one => one.scrollIntoView()")
+        link.press("Enter")
+        assert page.locator("#map").bounding_box()["y"] == pytest.approx(0, abs=1)
+        assert page.evaluate("document.activeElement.id") == "map"
+    assert page.inner_text("#map-faults") == "HV4 is isolated."

@@ -197,23 +197,27 @@
     drawLines();
   }
 
-  // What the reader chose is in the address, to be sent to others.
+  // What the reader chose is in the address, to be sent to others. It is in the query, because a
+  // link to another part of the page replaces the fragment.
   function choose(changes) {
     show({ ...chosen, replay: "", position: null, ...changes });
-    const address = new URLSearchParams(chosen.steps.map((step) => ["fault", step]));
-    if (chosen.repaired) address.set("repaired", "yes");
-    if (chosen.replay) address.set("play", chosen.replay);
-    if (chosen.position !== null) address.set("at", chosen.position);
-    history.replaceState(null, "", `#${String(address) || "map"}`);
+    const query = new URLSearchParams(chosen.steps.map((step) => ["fault", step]));
+    if (chosen.repaired) query.set("repaired", "yes");
+    if (chosen.healthy && hasTwoStarts()) query.set("healthy", "yes");
+    if (chosen.position !== null) query.set("at", chosen.position);
+    if (chosen.replay || (opening && !query.size)) query.set("play", chosen.replay);
+    history.replaceState(null, "", `?${query}#map`);
   }
 
   function follow() {
-    const address = new URLSearchParams(location.hash.slice(1));
-    if (!["fault", "repaired", "play", "at"].some((key) => address.has(key))) return false;
-    const replay = Object.hasOwn(replays, address.get("play")) ? address.get("play") : "";
-    const position = address.has("at") ? Math.max(parseInt(address.get("at"), 10) || 0, 0) : null;
-    show({ steps: address.getAll("fault"), repaired: address.has("repaired"), replay, position });
-    return true;
+    const query = new URLSearchParams(location.search);
+    const hasChoice = ["fault", "repaired", "healthy", "play", "at"].some((key) => query.has(key));
+    const replay = hasChoice ? query.get("play") : opening;
+    show({
+      steps: query.getAll("fault"), repaired: query.has("repaired"), healthy: query.has("healthy"),
+      replay: Object.hasOwn(replays, replay) ? replay : "",
+      position: query.has("at") ? Math.max(parseInt(query.get("at"), 10) || 0, 0) : null,
+    });
   }
 
   function add(fault) {
@@ -230,7 +234,18 @@
   for (const button of map.querySelectorAll("[data-part]")) {
     button.addEventListener("click", () => toggle(button.dataset.part));
   }
-  for (const link of document.querySelectorAll("a[data-address]")) link.hash = link.dataset.address;
+  for (const link of document.querySelectorAll("a[data-address]")) {
+    link.search = link.dataset.address;
+    link.addEventListener("click", (event) => {
+      if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+      // The browser would load the page again.
+      event.preventDefault();
+      history.pushState(null, "", link.href);
+      follow();
+      map.scrollIntoView();
+      map.focus({ preventScroll: true });
+    });
+  }
   for (const [button, by] of [[back, -1], [next, 1]]) {
     button.addEventListener("click", () => {
       if (button.getAttribute("aria-disabled") === "true") return;
@@ -247,13 +262,13 @@
   find("reset").addEventListener("click", () => choose({ steps: [], healthy: true }));
   find("repaired")?.addEventListener("change", (event) => choose({ replay: chosen.replay, repaired: event.target.checked }));
   find("replay")?.addEventListener("change", (event) => choose({ steps: [], repaired: false, replay: event.target.value }));
-  addEventListener("hashchange", () => follow() && map.scrollIntoView());
+  addEventListener("popstate", follow);
   // Paper does not say what was chosen, so it has the cluster that the table of faults is about.
   let onScreen = null;
   addEventListener("beforeprint", () => { onScreen ??= chosen; map.classList.add("paper"); show(START); });
   addEventListener("afterprint", () => { map.classList.remove("paper"); show(onScreen ?? chosen); onScreen = null; });
   map.classList.add("live");
-  if (!follow()) show({ ...START, replay: location.hash === "#map" ? "" : opening });
+  follow();
   const resizes = new ResizeObserver(drawLines);
   for (const one of drawings) resizes.observe(one);
 })();
