@@ -315,3 +315,13 @@ def test_a_link_moves_the_page_and_the_focus_to_the_map_every_time(opened):
         assert page.locator("#map").bounding_box()["y"] == pytest.approx(0, abs=1)
         assert page.evaluate("document.activeElement.id") == "map"
     assert page.inner_text("#map-faults") == "HV4 is isolated."
+
+
+def test_each_counterexample_in_the_menu_names_its_faults(opened):
+    page = stretched(opened)
+    entries = page.locator("#map-replay option").all_inner_texts()
+    assert len({*entries}) == len(entries)
+    page.select_option("#map-replay", label="HV3 crashes. Then: Site East fails. [runs-on]")
+    assert page.inner_text("#map-summary").startswith("If HV3 crashes and site East fails")
+    page.set_viewport_size({"width": 390, "height": 844})
+    assert page.evaluate("document.documentElement.scrollWidth") <= 390

@@ -73,6 +73,12 @@ class Replay:
     def is_drawn(self) -> bool:
         return bool(self.steps)
 
+    @property
+    def label(self) -> str:
+        """The entry in the menu. Many counterexamples can refute the same property."""
+        faults = " Then: ".join(f"{fault.title}." for fault in self.faults)
+        return f"{faults or self.headline} [{self.title}]"
+
     def failed_sites(self, state: ClusterState) -> list[Fault]:
         """Return the site failures that are in effect in one of the states."""
         return [
