@@ -325,3 +325,30 @@ def test_each_counterexample_in_the_menu_names_its_faults(opened):
     assert page.inner_text("#map-summary").startswith("If HV3 crashes and site East fails")
     page.set_viewport_size({"width": 390, "height": 844})
     assert page.evaluate("document.documentElement.scrollWidth") <= 390
+
+
+@pytest.mark.parametrize("name", ["stretched-cluster", "patroni-same-site", "etcd-three-zones"])
+def test_a_fault_that_cannot_follow_is_not_offered_and_leaves_the_drawing(opened, name):
+    page, stored = opened(name), reviewed(name)[0].review.map.as_it_is.answers
+    refused = [faults for faults, answer in stored.items() if isinstance(answer, str)]
+    kinds = {tuple((one.kind, one.action) for one in faults): faults for faults in refused}
+    assert kinds
+    for first, second in kinds.values():
+        page.click("#map-reset")
+        click(page, first)
+        page.get_by_role("radio", name=second.action, exact=True).check()
+        before = page.url, page.inner_text("#map .stage")
+        assert part(page, second.target).is_disabled()
+        part(page, second.target).click(force=True)
+        assert (page.url, page.inner_text("#map .stage")) == before
+
+
+def test_what_is_down_cannot_fail_in_a_sequence_that_is_not_stored(opened):
+    page = stretched(opened, "site East", "witness ")
+    for action in ("fail", "freeze"):
+        page.get_by_role("radio", name=action).check()
+        assert part(page, "node HV1").is_disabled()
+        assert part(page, "node HV3").is_enabled()
+    assert part(page, "connection HV1 - HV3").is_disabled()
+    page = opened("stretched-cluster", "?fault=lose-site+East&fault=crash+HV1")
+    assert page.inner_text("#map-faults") == "Site East fails."

@@ -225,7 +225,7 @@ def _in_short(outcome: WhatIfOutcome) -> str:
 def _view(survey: Survey, service: str, shared: _Shared) -> dict[str, Any]:
     numbers = {fault: str(number) for number, fault in enumerate(survey.faults)}
     return {
-        "faults": [*map(_fault, survey.faults)],
+        "faults": [{**_fault(f), "removes": _removed(f, survey)} for f in survey.faults],
         "wires": [
             {"kind": wire.kind, "part": escaped(wire.part), "ends": [*map(escaped, wire.ends)]}
             for wire in survey.wires
@@ -238,6 +238,15 @@ def _view(survey: Survey, service: str, shared: _Shared) -> dict[str, Any]:
             for faults, answer in survey.answers.items()
         },
     }
+
+
+def _removed(fault: Fault, survey: Survey) -> list[str]:
+    """The parts that cannot fail after this fault, because they or one of their ends are down."""
+    down = fault.takes_down
+    parts = [f"node {name}" for name in sorted(down)]
+    connections = (wire for wire in survey.wires if wire.kind == "connection")
+    parts += (wire.part for wire in connections if any(end <= down for end in wire.sides))
+    return [*map(escaped, parts), *(["witness "] if fault.takes_witness else [])]
 
 
 def _fault(fault: Fault) -> dict[str, str]:
@@ -254,8 +263,8 @@ def _answer(
     survey: Survey, faults: Faults, answer: WhatIf | str, service: str, shared: _Shared
 ) -> dict[str, Any]:
     if isinstance(answer, str):
-        remark_number = shared.number(escaped(f"{capital(answer)}."))
-        return {"mark": "note", "verdict": "Not possible", "remark": remark_number}
+        why = shared.number(escaped(f"{capital(answer)}."))
+        return {"mark": "note", "verdict": "Not possible", "remark": why, "isRefused": True}
     verdict = Verdict.of(answer, faults)
     outcomes = [answer.outcomes[index] for index in worst_first(answer, faults)]
     if not faults:

@@ -27,15 +27,25 @@
   const appliedSteps = () => applied().map(({ step }) => step);
   const mode = () => map.querySelector("[name=action]:checked")?.value ?? find("kill")?.value;
 
+  // A sequence that is not stored is ruled out only by one of its earlier faults.
+  function canFollow(steps, fault) {
+    const isRefused = (faults) => answerTo(faults)?.isRefused;
+    const earlier = steps.map(faultOf).filter(Boolean);
+    if (answerTo([...earlier, fault])) return !isRefused([...earlier, fault]);
+    return !earlier.some((one) => one.removes.includes(fault.part) || isRefused([one, fault]));
+  }
+
   // Returns the fault that a click causes. Whatever the action, a link, site or witness can fail.
   function offered(part) {
     const own = faultsOn(part);
-    return own.find((fault) => fault.action === mode()) ?? (part.startsWith("node ") ? undefined : own[0]);
+    const fault = own.find(({ action }) => action === mode()) ?? (part.startsWith("node ") ? undefined : own[0]);
+    return fault && canFollow(appliedSteps(), faultOf(fault.step)) ? fault : undefined;
   }
 
   function thaw() {
     const last = applied().at(-1);
-    return last?.action === "freeze" ? faultsOn(last.part).find(({ action }) => action === "thaw") : undefined;
+    const thaws = last?.action === "freeze" ? faultsOn(last.part).filter(({ action }) => action === "thaw") : [];
+    return thaws.find((fault) => canFollow(appliedSteps(), faultOf(fault.step)));
   }
 
   function element(tag, text, className = "") {
@@ -156,7 +166,7 @@
   function show(wanted) {
     chosen = { ...wanted, repaired: wanted.repaired && views.length > 1 };
     // The advised change may add or remove a part, and an address may be that of another page.
-    chosen.steps = chosen.steps.filter(faultOf);
+    chosen.steps = chosen.steps.filter(faultOf).reduce((kept, step) => (canFollow(kept, faultOf(step)) ? [...kept, step] : kept), []);
     if (find("repaired")) find("repaired").checked = chosen.repaired;
     if (find("replay")) find("replay").value = chosen.replay;
     shown = contents();
