@@ -352,3 +352,12 @@ def test_what_is_down_cannot_fail_in_a_sequence_that_is_not_stored(opened):
     assert part(page, "connection HV1 - HV3").is_disabled()
     page = opened("stretched-cluster", "?fault=lose-site+East&fault=crash+HV1")
     assert page.inner_text("#map-faults") == "Site East fails."
+
+
+def test_the_headline_says_that_its_standby_is_not_the_one_in_the_files(opened):
+    page = opened("patroni-same-site")
+    for headline in ("header .headline", "#map-summary"):
+        assert page.inner_text(headline).endswith(
+            "db3 cannot be promoted, because it is not a synchronous standby in this possible "
+            "state, although the files show it as one."
+        )

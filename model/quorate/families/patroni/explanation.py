@@ -125,9 +125,10 @@ def _outage(config: PatroniCluster, rules: Patroni) -> Diagnosis:
         return writes_stop(
             reason, primary, causes | dict.fromkeys(diverged, "no pg_rewind"), details
         )
-    causes = {node: why_not_promoted(rules, node)[0] for node in able}
+    causes = {node: why_not_promoted(config, rules, node)[0] for node in able}
     first = min(able, key=str)
-    reason = f"{listed(first)} cannot be promoted, because {why_not_promoted(rules, first)[1]}"
+    _, why = why_not_promoted(config, rules, first)
+    reason = f"{listed(first)} cannot be promoted, because {why}"
     sentences = []
     if rules.mode == "on" and config.sites and rules.published:
         sentences.append(
@@ -154,7 +155,7 @@ def _without_dcs(config: PatroniCluster, rules: Patroni, left: set[Node]) -> Dia
     return diagnosis
 
 
-def why_not_promoted(rules: Patroni, node: Node) -> tuple[str, str]:
+def why_not_promoted(config: PatroniCluster, rules: Patroni, node: Node) -> tuple[str, str]:
     """Return the cause as a diagram label and as a clause."""
     if node not in rules.candidates:
         return "nofailover", "it is tagged nofailover"
@@ -166,5 +167,8 @@ def why_not_promoted(rules: Patroni, node: Node) -> tuple[str, str]:
     if isinstance(rules, StaleReplicas) and node in rules.stale:
         return "lagging", "it fell behind by more than maximum_lag_on_failover while it was away"
     if rules.mode == "on":
-        return "not a sync standby", "it is not a synchronous standby"
+        clause = "it is not a synchronous standby"
+        if node.name in config.standbys:
+            clause += " in this possible state, although the files show it as one"
+        return "not a sync standby", clause
     return "too few quorum standbys", "it can reach too few quorum standbys"

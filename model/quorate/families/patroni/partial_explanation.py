@@ -41,7 +41,7 @@ def diagnosis(config: PatroniCluster, rules: PartialPatroni, method: str) -> Dia
         return _two_primaries(rules, "two primaries can accept writes")
     if method == "no_lost_write":
         return _lost_write(config, rules)
-    return _outage(rules) or explanation.diagnosis(config, rules, method)
+    return _outage(config, rules) or explanation.diagnosis(config, rules, method)
 
 
 def _two_primaries(rules: PartialPatroni, what: str) -> Diagnosis:
@@ -89,7 +89,7 @@ def _lost_write(config: PatroniCluster, rules: PartialPatroni) -> Diagnosis:
     return Diagnosis([f"{capital(consequence)}."], rules.lacking(), causes, consequence)
 
 
-def _outage(rules: PartialPatroni) -> Diagnosis | None:
+def _outage(config: PatroniCluster, rules: PartialPatroni) -> Diagnosis | None:
     """Explain an outage, unless its cause also exists without partial faults."""
     leader, name = rules.leader, listed(rules.leader)
     if rules.members & rules.frozen and not rules.members & rules.awake():
@@ -112,7 +112,7 @@ def _outage(rules: PartialPatroni) -> Diagnosis | None:
         return writes_stop(reason, able, dict.fromkeys(able, "pause"))
     if rules.is_paused or not able or leader in able & rules.primaries:
         return None
-    why = {node: _why_not_promoted(rules, node) for node in sorted(able, key=str)}
+    why = {node: _why_not_promoted(config, rules, node) for node in sorted(able, key=str)}
     first, *others = (
         f"{listed(node)} cannot be promoted, because {why[node][1]}"
         for node in sorted(why, key=lambda node: node == leader)
@@ -120,7 +120,7 @@ def _outage(rules: PartialPatroni) -> Diagnosis | None:
     return writes_stop(first, able, {n: why[n][0] for n in why}, [f"{s}." for s in others])
 
 
-def _why_not_promoted(rules: PartialPatroni, node: Node) -> tuple[str, str]:
+def _why_not_promoted(config: PatroniCluster, rules: PartialPatroni, node: Node) -> tuple[str, str]:
     """Return the cause as a diagram label and as a clause."""
     if node not in rules.managed():
         return "no Patroni", "its Patroni is not running"
@@ -133,4 +133,4 @@ def _why_not_promoted(rules: PartialPatroni, node: Node) -> tuple[str, str]:
     ahead = rules.rivals(node) & rules.has_write
     if ahead and node in rules.candidates - rules.has_write and rules.may_lead(node):
         return "behind", f"it has less WAL than {listed(ahead)}"
-    return explanation.why_not_promoted(rules, node)
+    return explanation.why_not_promoted(config, rules, node)
