@@ -16,7 +16,7 @@ from quorate.report.faults import steps_of
 from quorate.report.html.replays import FixResult, Replay
 from quorate.report.html.review import MAP_SECONDS, page as page_of
 from tests.report.html.mapped import EXAMPLES, WITNESS_IN_EAST, reviewed, what_if
-from tests.report.html.test_page_in_a_browser import browser
+from tests.report.html.test_page_in_a_browser import browser, click_without_moving
 from tests.sweeping import one_in
 
 __all__ = ["browser"]
@@ -361,3 +361,12 @@ def test_the_headline_says_that_its_standby_is_not_the_one_in_the_files(opened):
             "db3 cannot be promoted, because it is not a synchronous standby in this possible "
             "state, although the files show it as one."
         )
+
+
+@pytest.mark.parametrize("width", [1280, 390])
+def test_the_buttons_stay_under_the_mouse(opened, width):
+    page = opened("patroni-same-site")
+    page.set_viewport_size({"width": width, "height": 844})
+    page.get_by_role("link", name="Play it on the map").first.click()
+    click_without_moving(page, page.locator("#map-steps button").last, 4)
+    assert page.inner_text("#map-faults") == "Step 4 of 4."

@@ -91,6 +91,16 @@ def press(page, run, name):
     page.locator(f"#{run}").get_by_role("button", name=name).click()
 
 
+def click_without_moving(page, button, times):
+    """Click the same point repeatedly. The button must stay there, apart from rounding."""
+    button.scroll_into_view_if_needed()
+    box = button.bounding_box()
+    for _ in range(times):
+        page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
+        page.evaluate("new Promise(done => requestAnimationFrame(() => setTimeout(done)))")
+        assert button.bounding_box() == pytest.approx(box, abs=2)
+
+
 def test_a_name_runs_nothing_and_nothing_is_fetched_or_complained_of(window, address, heard):
     heard.clear()
     window.goto(address)

@@ -209,3 +209,15 @@ def test_a_diagram_can_be_downloaded(window, queue):
     window.goto(queue.page.as_uri())
     _, text = test_page_in_a_browser.downloaded(window)
     assert text in [path.read_text("utf-8") for path in queue.checked.written.drawn]
+
+
+@pytest.mark.external
+@pytest.mark.parametrize("width", [1280, 390])
+def test_the_buttons_stay_under_the_mouse(window, two_phase, width):
+    window.set_viewport_size({"width": width, "height": 800})
+    window.goto(two_phase.page.as_uri())
+    window.locator("#spec-2-run-1").get_by_role("link", name="Step through").click()
+    explorer = window.locator("#spec-2-explorer")
+    explorer.locator(".forward:focus").wait_for()
+    test_page_in_a_browser.click_without_moving(window, explorer.locator(".forward"), 5)
+    assert explorer.locator(".place").text_content().startswith("After step 5")

@@ -259,7 +259,10 @@
   for (const [button, by] of [[back, -1], [next, 1]]) {
     button.addEventListener("click", () => {
       if (button.getAttribute("aria-disabled") === "true") return;
+      const { top } = button.getBoundingClientRect();
       choose({ replay: chosen.replay, position: shown.position + by });
+      // On a narrow screen, the buttons are below a drawing whose height changes with each step.
+      scrollBy(0, button.getBoundingClientRect().top - top);
     });
   }
   find("thaw").addEventListener("click", () => add(thaw()));
