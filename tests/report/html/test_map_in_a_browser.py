@@ -370,3 +370,20 @@ def test_the_buttons_stay_under_the_mouse(opened, width):
     page.get_by_role("link", name="Play it on the map").first.click()
     click_without_moving(page, page.locator("#map-steps button").last, 4)
     assert page.inner_text("#map-faults") == "Step 4 of 4."
+
+
+@pytest.mark.parametrize(
+    ("name", "parts"),
+    [
+        ("stretched-cluster", ("site East", "node HV3")),
+        ("patroni-same-site", ("node db2", "node db1")),
+    ],
+)
+def test_two_faults_have_the_wait_and_the_data_of_the_second(opened, name, parts):
+    page = opened(name)
+    page.click("#map-reset")
+    for one in parts:
+        part(page, one).click()
+    lines = page.locator("#map-lines li").all_inner_texts()
+    assert lines[0].startswith("Wait: ")
+    assert any(line.startswith("Data") for line in lines)
