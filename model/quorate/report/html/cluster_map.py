@@ -207,6 +207,8 @@ def _fatal_after(survey: Survey, first: Faults) -> str:
             is_complete &= fate is not Fate.UNKNOWN
             if fate in _FATAL:
                 fatal.append(second.title)
+            elif survey.timing.get((*first, second)):
+                fatal.append(f"{second.title} (timing)")
     if fatal:
         return " ".join(f"{title}." for title in dict.fromkeys(fatal))
     return "none" if is_complete else "none is known"
@@ -223,7 +225,7 @@ def _in_short(outcome: WhatIfOutcome) -> str:
 def _view(survey: Survey, service: str, shared: _Shared) -> dict[str, Any]:
     numbers = {fault: str(number) for number, fault in enumerate(survey.faults)}
     return {
-        "faults": [*map(_fault, survey.faults)],
+        "faults": [{**_fault(f), "removes": _removed(f, survey)} for f in survey.faults],
         "wires": [
             {"kind": wire.kind, "part": escaped(wire.part), "ends": [*map(escaped, wire.ends)]}
             for wire in survey.wires
@@ -236,6 +238,15 @@ def _view(survey: Survey, service: str, shared: _Shared) -> dict[str, Any]:
             for faults, answer in survey.answers.items()
         },
     }
+
+
+def _removed(fault: Fault, survey: Survey) -> list[str]:
+    """The parts that cannot fail after this fault, because they or one of their ends are down."""
+    down = fault.takes_down
+    parts = [f"node {name}" for name in sorted(down)]
+    connections = (wire for wire in survey.wires if wire.kind == "connection")
+    parts += (wire.part for wire in connections if any(end <= down for end in wire.sides))
+    return [*map(escaped, parts), *(["witness "] if fault.takes_witness else [])]
 
 
 def _fault(fault: Fault) -> dict[str, str]:
@@ -252,18 +263,25 @@ def _answer(
     survey: Survey, faults: Faults, answer: WhatIf | str, service: str, shared: _Shared
 ) -> dict[str, Any]:
     if isinstance(answer, str):
-        remark_number = shared.number(escaped(f"{capital(answer)}."))
-        return {"mark": "note", "verdict": "Not possible", "remark": remark_number}
+        why = shared.number(escaped(f"{capital(answer)}."))
+        return {"mark": "note", "verdict": "Not possible", "remark": why, "isRefused": True}
     verdict = Verdict.of(answer, faults)
     outcomes = [answer.outcomes[index] for index in worst_first(answer, faults)]
     if not faults:
         outcomes.sort(key=lambda outcome: bool(outcome.hypothesis))
     titles = [f"Outcome {n + 1} of {len(outcomes)}" for n in range(len(outcomes))]
     titled = zip(["Outcome"] if answer.certain else titles[:MOST_OUTCOMES], outcomes, strict=False)
+    mark, text = verdict.mark, capital(verdict.text(service))
+    remark = _certainty(answer, service, has_faults=bool(faults))
+    if timing := verdict.fate is not Fate.STOPS and survey.timing.get(faults[:2]):
+        remark = f"{timing} Otherwise, {remark[0].lower()}{remark[1:]}"
+        if verdict.fate is Fate.RUNS:
+            mark, text = "warning", f"{text}, but timing matters"
     return {
-        "mark": verdict.mark,
-        "verdict": capital(verdict.text(service)),
-        "remark": shared.number(escaped(_certainty(answer, service, has_faults=bool(faults)))),
+        "mark": mark,
+        "verdict": text,
+        "isHarmful": mark == "fail" or bool(timing),
+        "remark": shared.number(escaped(remark)),
         "assumed": shared.number(escaped("; ".join(answer.assumptions))),
         "outcomes": [shared.number(_outcome(survey, faults, *own, shared)) for own in titled],
     }

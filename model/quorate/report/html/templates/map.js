@@ -27,15 +27,25 @@
   const appliedSteps = () => applied().map(({ step }) => step);
   const mode = () => map.querySelector("[name=action]:checked")?.value ?? find("kill")?.value;
 
+  // A sequence that is not stored is ruled out only by one of its earlier faults.
+  function canFollow(steps, fault) {
+    const isRefused = (faults) => answerTo(faults)?.isRefused;
+    const earlier = steps.map(faultOf).filter(Boolean);
+    if (answerTo([...earlier, fault])) return !isRefused([...earlier, fault]);
+    return !earlier.some((one) => one.removes.includes(fault.part) || isRefused([one, fault]));
+  }
+
   // Returns the fault that a click causes. Whatever the action, a link, site or witness can fail.
   function offered(part) {
     const own = faultsOn(part);
-    return own.find((fault) => fault.action === mode()) ?? (part.startsWith("node ") ? undefined : own[0]);
+    const fault = own.find(({ action }) => action === mode()) ?? (part.startsWith("node ") ? undefined : own[0]);
+    return fault && canFollow(appliedSteps(), faultOf(fault.step)) ? fault : undefined;
   }
 
   function thaw() {
     const last = applied().at(-1);
-    return last?.action === "freeze" ? faultsOn(last.part).find(({ action }) => action === "thaw") : undefined;
+    const thaws = last?.action === "freeze" ? faultsOn(last.part).filter(({ action }) => action === "thaw") : [];
+    return thaws.find((fault) => canFollow(appliedSteps(), faultOf(fault.step)));
   }
 
   function element(tag, text, className = "") {
@@ -61,7 +71,7 @@
   // Suggestions come from the stored answers, so that the map can show every one of them.
   function harmfulAfter(faults) {
     const losses = view().faults.filter(({ action, part }) => action === "fail" && !part.startsWith("connection "));
-    return losses.filter((fault) => faultOf(fault.step) === fault && answerTo([...faults, fault])?.mark === "fail");
+    return losses.filter((fault) => faultOf(fault.step) === fault && answerTo([...faults, fault])?.isHarmful);
   }
 
   function suggestion(fault) {
@@ -156,7 +166,7 @@
   function show(wanted) {
     chosen = { ...wanted, repaired: wanted.repaired && views.length > 1 };
     // The advised change may add or remove a part, and an address may be that of another page.
-    chosen.steps = chosen.steps.filter(faultOf);
+    chosen.steps = chosen.steps.filter(faultOf).reduce((kept, step) => (canFollow(kept, faultOf(step)) ? [...kept, step] : kept), []);
     if (find("repaired")) find("repaired").checked = chosen.repaired;
     if (find("replay")) find("replay").value = chosen.replay;
     shown = contents();
@@ -197,23 +207,27 @@
     drawLines();
   }
 
-  // What the reader chose is in the address, to be sent to others.
+  // What the reader chose is in the address, to be sent to others. It is in the query, because a
+  // link to another part of the page replaces the fragment.
   function choose(changes) {
     show({ ...chosen, replay: "", position: null, ...changes });
-    const address = new URLSearchParams(chosen.steps.map((step) => ["fault", step]));
-    if (chosen.repaired) address.set("repaired", "yes");
-    if (chosen.replay) address.set("play", chosen.replay);
-    if (chosen.position !== null) address.set("at", chosen.position);
-    history.replaceState(null, "", `#${String(address) || "map"}`);
+    const query = new URLSearchParams(chosen.steps.map((step) => ["fault", step]));
+    if (chosen.repaired) query.set("repaired", "yes");
+    if (chosen.healthy && hasTwoStarts()) query.set("healthy", "yes");
+    if (chosen.position !== null) query.set("at", chosen.position);
+    if (chosen.replay || (opening && !query.size)) query.set("play", chosen.replay);
+    history.replaceState(null, "", `?${query}#map`);
   }
 
   function follow() {
-    const address = new URLSearchParams(location.hash.slice(1));
-    if (!["fault", "repaired", "play", "at"].some((key) => address.has(key))) return false;
-    const replay = Object.hasOwn(replays, address.get("play")) ? address.get("play") : "";
-    const position = address.has("at") ? Math.max(parseInt(address.get("at"), 10) || 0, 0) : null;
-    show({ steps: address.getAll("fault"), repaired: address.has("repaired"), replay, position });
-    return true;
+    const query = new URLSearchParams(location.search);
+    const hasChoice = ["fault", "repaired", "healthy", "play", "at"].some((key) => query.has(key));
+    const replay = hasChoice ? query.get("play") : opening;
+    show({
+      steps: query.getAll("fault"), repaired: query.has("repaired"), healthy: query.has("healthy"),
+      replay: Object.hasOwn(replays, replay) ? replay : "",
+      position: query.has("at") ? Math.max(parseInt(query.get("at"), 10) || 0, 0) : null,
+    });
   }
 
   function add(fault) {
@@ -230,11 +244,25 @@
   for (const button of map.querySelectorAll("[data-part]")) {
     button.addEventListener("click", () => toggle(button.dataset.part));
   }
-  for (const link of document.querySelectorAll("a[data-address]")) link.hash = link.dataset.address;
+  for (const link of document.querySelectorAll("a[data-address]")) {
+    link.search = link.dataset.address;
+    link.addEventListener("click", (event) => {
+      if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+      // The browser would load the page again.
+      event.preventDefault();
+      history.pushState(null, "", link.href);
+      follow();
+      map.scrollIntoView();
+      map.focus({ preventScroll: true });
+    });
+  }
   for (const [button, by] of [[back, -1], [next, 1]]) {
     button.addEventListener("click", () => {
       if (button.getAttribute("aria-disabled") === "true") return;
+      const { top } = button.getBoundingClientRect();
       choose({ replay: chosen.replay, position: shown.position + by });
+      // On a narrow screen, the buttons are below a drawing whose height changes with each step.
+      scrollBy(0, button.getBoundingClientRect().top - top);
     });
   }
   find("thaw").addEventListener("click", () => add(thaw()));
@@ -247,13 +275,13 @@
   find("reset").addEventListener("click", () => choose({ steps: [], healthy: true }));
   find("repaired")?.addEventListener("change", (event) => choose({ replay: chosen.replay, repaired: event.target.checked }));
   find("replay")?.addEventListener("change", (event) => choose({ steps: [], repaired: false, replay: event.target.value }));
-  addEventListener("hashchange", () => follow() && map.scrollIntoView());
+  addEventListener("popstate", follow);
   // Paper does not say what was chosen, so it has the cluster that the table of faults is about.
   let onScreen = null;
   addEventListener("beforeprint", () => { onScreen ??= chosen; map.classList.add("paper"); show(START); });
   addEventListener("afterprint", () => { map.classList.remove("paper"); show(onScreen ?? chosen); onScreen = null; });
   map.classList.add("live");
-  if (!follow()) show({ ...START, replay: location.hash === "#map" ? "" : opening });
+  follow();
   const resizes = new ResizeObserver(drawLines);
   for (const one of drawings) resizes.observe(one);
 })();
