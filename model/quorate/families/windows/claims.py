@@ -1,10 +1,10 @@
 """All claims about Windows failover clusters."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.checker.model import Scenario
 from quorate.families.windows.config import Cluster, Fault, Requirements
 from quorate.families.windows.config.requirements import AFTER_FREEZE
@@ -36,6 +36,8 @@ from quorate.families.windows.recovery.claims import (
     recovery_claims_under,
 )
 from quorate.families.windows.recovery.model import RecoveryScenario
+from quorate.families.windows.sequences import sequence_claims, side_conditions
+lazy from quorate.families.windows.groups.assumptions import Crashes
 lazy from quorate.families.windows.groups.claims import (
     catalogue as group_catalogue,
     sites as site_catalogue,
@@ -48,33 +50,41 @@ def claims_about(
     requirements: Requirements,
     about: str | None = None,
     original: Cluster | None = None,
+    acceptances: Sequence[Acceptance] = (),
 ) -> tuple[Claim, ...]:
     """Every claim that applies to `cluster`: safety first, and claims about groups last. With
     `about`, only those about the group with this name, or those about no group if it is empty.
     `original` is the cluster that this one is a change of."""
     if about == "":
-        return _of_membership(cluster, requirements, original)
+        return _of_membership(cluster, requirements, original, acceptances)
     of_groups = (
         *claims_about_groups(cluster, about),
         *claims_about_sites(cluster, original, by_default=requirements.times(Fault.SITE) > 0),
         *role_claims(cluster, requirements, about),
+        *sequence_claims(cluster, requirements, acceptances, about, original),
         *claims_about_copies(cluster, requirements, about),
         *(after_freeze(cluster) if AFTER_FREEZE in requirements.properties else ()),
     )
     if about is not None:
         return tuple(claim for claim in of_groups if claim.about == about)
-    return (*_of_membership(cluster, requirements, original), *of_groups)
+    return (*_of_membership(cluster, requirements, original, acceptances), *of_groups)
 
 
 def _of_membership(
-    cluster: Cluster, requirements: Requirements, original: Cluster | None
+    cluster: Cluster,
+    requirements: Requirements,
+    original: Cluster | None,
+    acceptances: Sequence[Acceptance],
 ) -> tuple[Claim, ...]:
     """A change may take away what a promise is about, such as the witness. That keeps no promise
     and breaks none."""
     before = {claim.name for claim in empty_promises(original or cluster, requirements)}
     empty = (claim for claim in empty_promises(cluster, requirements) if claim.name in before)
+    usual = [*catalogue.claims_about_membership(cluster, requirements)]
+    names = {claim.name for claim in usual}
     return (
-        *catalogue.claims_about_membership(cluster, requirements),
+        *usual,
+        *(c for c in side_conditions(cluster, requirements, acceptances) if c.name not in names),
         *empty,
         *survives_promised_steps(cluster, requirements),
     )
@@ -152,6 +162,7 @@ def claims_under(scenario: Scenario) -> Iterator[Claim]:
                 claims_about_sites(cluster, standbys=True),
                 claims_if_rules_yield(cluster, ()),
                 _weaker(cluster),
+                _of_sequences(scenario),
                 after_freeze(cluster),
             )
         case _:
@@ -168,6 +179,14 @@ def claims_under(scenario: Scenario) -> Iterator[Claim]:
 def _of_witness_host(cluster: Cluster) -> Iterator[Claim]:
     if cluster.witness is not None and cluster.witness.on_node is not None:
         yield survives_witness_host(cluster)
+
+
+def _of_sequences(scenario: GroupsScenario) -> Iterator[Claim]:
+    """The claims about more crashes than a role itself is required to survive."""
+    cluster, incident = scenario.cluster, scenario.assumptions.incident
+    for group in cluster.groups_named(scenario.assumptions.groups):
+        if isinstance(incident, Crashes) and incident.most > group.crashes_to_survive > 0:
+            yield group_catalogue.claim_after_crashes(cluster, group, incident.most)
 
 
 def _weaker(cluster: Cluster) -> Iterator[Claim]:

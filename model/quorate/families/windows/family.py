@@ -39,7 +39,7 @@ from quorate.families.windows.membership.claims.catalogue import (
     asked_by_name,
     claims_about_membership,
 )
-from quorate.families.windows.membership.claims.names import is_of_membership
+from quorate.families.windows.membership.claims.names import is_of_membership, is_of_roles
 from quorate.families.windows.membership.claims.steps import StepsScenario, survives_promised_steps
 from quorate.families.windows.membership.explanation.violations import (
     CHAPTERS as MEMBERSHIP_CHAPTERS,
@@ -242,7 +242,7 @@ class Windows(Family[Imported]):
         return claims_under(scenario)
 
     def has_claim(self, name: str) -> bool:
-        return is_of_membership(name) or name in OF_GROUPS
+        return is_of_membership(name) or is_of_roles(name) or name in OF_GROUPS
 
     def why_unknown(self, config: Imported, claim: Claim) -> str | None:
         setting = lacking(config).of(claim)

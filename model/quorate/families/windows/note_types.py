@@ -32,7 +32,7 @@ _APART = ("anti-affinity*", "never-together*")
 _PLACEMENT = (*_FAILOVER, *_APART, "next-owner*", "right-owner*")
 _ORDER = ("online-needs-dependencies*", "offline-in-reverse*", "no-lost-write*")
 _RUNS_ONCE = ("no-dual-activity*", "vm-runs-once*", "isolated-machine-runs-once*")
-_SITE_LOSS = ("survives-site*", "survives-risk", "survives-*two-*", "can-run-*")
+_SITE_LOSS = ("survives-site*", "survives-risk", "survives-*two-*", "can-run-without-site*")
 _NODE_LOSS = (
     "survives-crash",
     "survives-*two-*",
@@ -165,7 +165,7 @@ NOTES = {
     "data-site": NoteType(
         "The input does not say which sites store a role's data.",
         Conditional(
-            ("can-run-*", "data-in-reach*"),
+            ("can-run-without-site*", "data-in-reach*"),
             "the role's storage survives the loss of any site",
         ),
         "List the role's disks and their sites under `[[storage]]`.",

@@ -112,6 +112,19 @@ _ROLES: PropertyTypes = {
 }
 
 
+def _after_sequence(*doubted_as: str) -> PropertyType:
+    return replace(_CAN_RUN, doubted_as=doubted_as, why_uncompared=SEVERAL_FAULTS)
+
+
+_SEQUENCES: PropertyTypes = {
+    **_all(
+        "can-run-after-*site* can-run-after-*partition* can-run-after-any-two-faults",
+        _after_sequence("comes-back-after-crash", "can-run-without-site", "data-in-reach"),
+    ),
+    "can-run-after-*": _after_sequence("comes-back-after-crash"),
+}
+
+
 def _commits(doubted_as: tuple[str, ...], fault: str | None = None) -> PropertyType:
     reason = "having enough secondaries does not mean that a primary runs"
     return PropertyType(doubted_as, fault, promises=Promised.SECONDARIES, why_uncompared=reason)
@@ -140,5 +153,6 @@ PROPERTIES: PropertyTypes = {
     **_MEMBERSHIP,
     **_ROLES,
     **_COPIES,
+    **_SEQUENCES,
     **{key: row for name in _ROLES for key, row in _in_other_readings(name, _ROLES[name]).items()},
 }

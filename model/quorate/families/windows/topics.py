@@ -1,5 +1,6 @@
 """The checks in a Windows cluster report, and the properties that decide each check."""
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
@@ -19,13 +20,14 @@ from quorate.families.windows.config.requirements import AFTER_FREEZE
 from quorate.families.windows.membership.claims.limits import limit_of
 from quorate.families.windows.membership.claims.names import CAN_RUN_AFTER, SURVIVES
 from quorate.families.windows.membership.claims.partial_faults import LINK_QUORUM
-from quorate.families.windows.membership.claims.roles import is_in_manual_site
+from quorate.families.windows.membership.claims.roles import faults_of, is_in_manual_site
 from quorate.families.windows.membership.claims.survival import TWO_HARMLESS
 from quorate.families.windows.names import BY_HAND, in_any_reading
 from quorate.families.windows.readers import Imported
+from quorate.families.windows.sequences import required_sequences
 from quorate.families.windows.unpromised import GROUP_PROMISES
 from quorate.report.text.results import some
-from quorate.text import escaped
+from quorate.text import agreeing, escaped
 lazy from quorate.families.windows.advice.commands import adding
 
 _SPLIT = Topic(
@@ -191,6 +193,8 @@ def with_topics(cluster: Cluster, claims: Iterable[Claim]) -> tuple[Claim, ...]:
         joined[_RESTARTS] = joined[_BACK]
         drained = _without(cluster, every, "can-be-drained")
         joined[PATCHING] = PATCHING.qualified(drained)
+    of_roles = _with_roles(cluster, [(claim, joined.get(topic, topic)) for claim, topic in every])
+    joined = of_roles | {topic: of_roles.get(worded, worded) for topic, worded in joined.items()}
     return tuple(
         replace(
             claim,
@@ -202,6 +206,23 @@ def with_topics(cluster: Cluster, claims: Iterable[Claim]) -> tuple[Claim, ...]:
         )
         for claim, topic in every
     )
+
+
+def _with_roles(cluster: Cluster, claims: Sequence[tuple[Claim, str]]) -> dict[str, Topic]:
+    """Reword the checks of survival that have a claim about every role."""
+    checked = defaultdict[str, set[str]](set)
+    for claim, topic in claims:
+        checked[topic].add(claim.about)
+    return {
+        topic: Topic(
+            f"Do the cluster and its roles survive {topic.ending}?",
+            "The cluster and its roles survive",
+            topic.ending,
+        )
+        for topic, roles in checked.items()
+        if isinstance(topic, Topic) and topic == Topic.survival(topic.ending)
+        if cluster.groups and roles.issuperset(cluster.group_names)
+    }
 
 
 def _rank(claim: Claim, topic: str) -> int:
@@ -218,9 +239,9 @@ def _topic(claim: Claim) -> str:
     name = in_any_reading(claim.name)
     if name in _TOPICS:
         return _TOPICS[name]
-    if claim.about and not name.startswith((CAN_RUN_AFTER, BY_HAND)):
-        return _BACK
-    return claim.topic or f"Is it true that {claim.sentence}?"
+    if claim.topic:
+        return claim.topic
+    return _BACK if claim.about else f"Is it true that {claim.sentence}?"
 
 
 def _is_generic(claim: Claim) -> bool:
@@ -312,6 +333,11 @@ def not_checked(config: Imported) -> Iterator[str]:
         if is_in_manual_site(cluster, group) and not group.promises.is_written("site")
     ]:
         yield f"site and link failures for {some(standbys)}, which can run only in a manual site"
+    for sequence in required_sequences(cluster, requirements):
+        required = {role.name for role in sequence.roles(config.acceptances)}
+        if exempt := [name for name in cluster.group_names if name not in required]:
+            whose = agreeing(exempt, "its own requirement is", "their own requirements are")
+            yield f"{faults_of(sequence.of_quorum)} for {some(exempt)}, because {whose} weaker"
     promises = (
         ("crash = 0", "failover after a crash"),
         ("failure = false", "recovery from a resource failure"),

@@ -94,11 +94,11 @@ class Lacking:
             case Touches.VOTES:
                 return not claim.about or claim.name not in WITHOUT_VOTES
             case Touches.MEMBERSHIP:
-                return not claim.about or is_covered(claim.name, OF_ROLES, PROPERTIES)
+                return not claim.about or is_covered(claim.name, [OF_ROLES], PROPERTIES)
             case Touches.SURVIVAL:
                 # A drained node is then shut down, which the cluster and its pool must survive.
                 return is_covered(
-                    claim.name, ("survives-*", *OF_ROLES, "can-be-drained"), PROPERTIES
+                    claim.name, ("survives-*", OF_ROLES, "can-be-drained"), PROPERTIES
                 )
             case Touches.GROUPS:
                 return bool(claim.about)
@@ -129,7 +129,7 @@ def applicable_claims(
     """The claims that apply to a cluster. With `about`, only the claims about the group with this
     name, or those about no group if it is empty. For a change of an `original`, also the claims
     that the change makes needless."""
-    usual = claims_about(config.cluster, config.requirements, about, original)
+    usual = claims_about(config.cluster, config.requirements, about, original, config.acceptances)
     if any(note.id == "default-dependencies" for note in config.notes):
         # The dependency may be missing only from the export, so the finding is not certain.
         usual = tuple(

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Any
 
 from quorate.families.windows.config import COUNTED, MOST_FAULTS, Fault, Group, Requirements
-from quorate.families.windows.membership.claims.names import SURVIVES
+from quorate.families.windows.membership.claims.names import SURVIVES, quorum_name
 from quorate.families.windows.membership.claims.survival import ANY_TWO, TWO_HARMLESS
 from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.readers import Imported
@@ -41,7 +41,7 @@ def promising(config: Imported, title: str) -> Imported | None:
             for group in config.cluster.groups
         )
         return replace(config, cluster=replace(config.cluster, groups=groups))
-    changes = _changes(config.requirements, parts["name"], times)
+    changes = _changes(config.requirements, quorum_name(parts["name"]), times)
     return (
         replace(config, requirements=replace(config.requirements, **changes)) if changes else None
     )

@@ -1,5 +1,7 @@
 """What a role needs after the faults that a scenario assumes."""
 
+from collections.abc import Collection
+
 from quorate.families.windows.config import Cluster, Group
 from quorate.families.windows.config.copies import Damage
 from quorate.families.windows.config.reach import Need, needs_after, needs_in_any_partition
@@ -13,12 +15,24 @@ def damage_under(assumed: Assumptions) -> Damage:
     return Damage(sites=frozenset(sites))
 
 
-def needs_under(cluster: Cluster, role: Group, assumed: Assumptions) -> tuple[Need, ...]:
+def needs_under(
+    cluster: Cluster, role: Group, assumed: Assumptions, lost_sites: Collection[str] = ()
+) -> tuple[Need, ...]:
+    """What the role needs. `lost_sites` have failed in a trace, although the scenario names none."""
+    damage = Damage(sites=damage_under(assumed).sites.union(lost_sites))
     disconnected = frozenset(frozenset(pair) for pair in assumed.sites_apart)
-    needs = needs_after(cluster, role, damage_under(assumed), disconnected)
-    if assumed.faults.partition and not assumed.risk:
+    needs = needs_after(cluster, role, damage, disconnected)
+    if assumed.faults.partition and not (assumed.risk or assumed.in_order):
         return (
             *needs,
             *needs_in_any_partition(cluster, role, is_first=assumed.faults.partition == 1),
         )
     return needs
+
+
+def fatal_sites(cluster: Cluster, role: Group, assumed: Assumptions) -> list[tuple[str, ...]]:
+    """The sets of sites that may fail in a sequence, and have all copies of some of the data."""
+    most = 0 if assumed.risk else assumed.faults.site or 0
+    copies = dict.fromkeys(row.sites for row in cluster.storage_of(role))
+    failing = (sites for sites in copies if {*sites}.isdisjoint(assumed.lasting_sites))
+    return [sites for sites in failing if 0 < len(sites) <= most]

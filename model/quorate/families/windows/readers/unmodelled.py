@@ -19,6 +19,7 @@ from quorate.families.windows.membership.claims.names import (
     OF_MEMBERSHIP,
     SURVIVES,
     is_of_membership,
+    is_of_roles,
 )
 from quorate.families.windows.readers.checked import Table
 from quorate.families.windows.readers.key import RefusedKeyError, Touches
@@ -148,12 +149,12 @@ def _of_groups() -> Sequence[str]:
 def _is_among(name: str, touches: Touches) -> bool:
     match touches:
         case Touches.VOTES:
-            return is_of_membership(name) or name in _of_groups()
+            return is_of_membership(name) or is_of_roles(name) or name in _of_groups()
         case Touches.MEMBERSHIP:
             return is_of_membership(name)
         case Touches.SURVIVAL:
             return is_of_membership(name) and name.startswith(SURVIVES)
         case Touches.GROUPS:
-            return name in _of_groups()
+            return is_of_roles(name) or name in _of_groups()
         case _:
             assert_never(touches)

@@ -9,12 +9,14 @@ from quorate.drawing.figure import Headline
 from quorate.drawing.looks import Look
 from quorate.drawing.panels import Card
 from quorate.families.kit.outcome_picture import event_of, qualified
+from quorate.families.windows.config import Group
 from quorate.families.windows.config.steps import Faulty
 from quorate.families.windows.membership.explanation.conclusion import conclude
 from quorate.families.windows.membership.explanation.event_text import caption
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.picture.diagram import Step, told
 from quorate.families.windows.membership.picture.headline import split_title, trigger, why_quorum
+from quorate.families.windows.membership.picture.roles import primaries
 from quorate.families.windows.membership.picture.states import States
 from quorate.families.windows.membership.simulation.script import UNNUMBERED, Script
 from quorate.families.windows.what_if.failed_resources import resource_failures
@@ -67,6 +69,7 @@ def picture(outcomes: Outcomes, placement: Roles, answer: WhatIf, index: int) ->
         subject = "The state of " if worst.runs is None and not worst.nodes else ""
         cause = f"{subject}{written(worst.name)} is {worst.text}."
         harms.append((harm.format(enumerated(abridged(names, 2))), cause))
+        states = replace(states, role=next(iter(run.cluster.groups_named([worst.name])), None))
         roles = [replace(r, text=state) if r.runs is worst.runs else r for r in roles]
     outages = {bool(history.outages) for history in histories}
     title, why = "The cluster stays up", why_quorum(run, end)
@@ -80,7 +83,7 @@ def picture(outcomes: Outcomes, placement: Roles, answer: WhatIf, index: int) ->
     elif harms:
         harm, why = harms[0]
         title, notes = f"{title}, but {harm}", notes[1:]
-    if any(moment.situation.votes != run.start.votes for moment in run.moments):
+    if states.shows_votes and any(m.situation.votes != run.start.votes for m in run.moments):
         notes.append(
             "Dynamic quorum adjusts the total of the votes, but only on a side with quorum."
         )
@@ -90,6 +93,8 @@ def picture(outcomes: Outcomes, placement: Roles, answer: WhatIf, index: int) ->
     title, why, footnotes = qualified(answer, index, title, why, notes)
     headline = Headline(title, why, notes=footnotes, is_harmful=len(running) != 1 or bool(harms))
     steps = _steps(script, trace, states, histories)
+    if states.role:
+        steps = [*_with_role(steps, placement, states.role, [*primaries(run, states.role)])]
     return told(states, headline, steps, [*cards, *_role_cards(roles)]).source()
 
 
@@ -133,6 +138,18 @@ def _steps(
             text = event_of(step.text, "witness").removesuffix(".")
         steps.append(Step(step.number, text, moment, _marks(step.after)))
     return steps
+
+
+def _with_role(
+    steps: Sequence[Step], placement: Roles, role: Group, usual: Sequence[str]
+) -> Iterator[Step]:
+    """Add the failed storage to each step, and the primary replica. `usual` is that of each moment."""
+    for count, (step, faulty) in enumerate(zip(steps, placement.script.faulty, strict=True)):
+        owners = {state.node for state in placement.states_after(role, count)}
+        primary = usual[step.moment]
+        if primary not in owners:
+            primary = owners.pop() if role.has_replicas and len(owners) == 1 else ""
+        yield replace(step, primary=primary, lost_arrays=faulty.lost_arrays)
 
 
 def _marks(faulty: Faulty) -> list[tuple[Set[str], str, Look]]:

@@ -61,7 +61,7 @@ def templates_about(
     yield replace(templates.RESTARTS, path=paths.failures(group))
     yield templates.PAUSED if len(places) > 2 else _PAUSED_OWNER
     yield availability.completes(cluster, group)
-    yield from _recovery_templates(cluster, group)
+    yield from recovery_templates(cluster, group)
     if _goes_back(cluster, group):
         yield availability.failback_happens(cluster, group)
         yield from (templates.FAILBACK_POLICY, templates.RETURNS)
@@ -84,7 +84,7 @@ def templates_about(
         yield memory.STALE_REMEMBERED
 
 
-def _recovery_templates(cluster: Cluster, group: Group) -> Iterator[ClaimTemplate]:
+def recovery_templates(cluster: Cluster, group: Group) -> Iterator[ClaimTemplate]:
     inferred = (MOVES_ON,) if group.passed_over(cluster.nodes) else ()
     # Only its instance can take an availability group off a faulty node (rule S3).
     stays = primary_instance(cluster.groups, group) and not group.promises.is_written("node_fault")

@@ -12,6 +12,7 @@ from quorate.families.windows.groups.assumptions import Assumptions, read_strict
 from quorate.families.windows.groups.claims import mistakes, ownership, paths, templates
 from quorate.families.windows.groups.claims.applicable import (
     ownership_templates_about,
+    recovery_templates,
     templates_about,
     templates_after_freeze,
 )
@@ -147,6 +148,12 @@ def _yielding(template: ClaimTemplate) -> ClaimTemplate:
 def claim_of_template(cluster: Cluster, group: Group, template: ClaimTemplate) -> Claim:
     """The claim that a template makes about a group, with its usual assumptions."""
     return _together(cluster, group).claim(group, template)
+
+
+def claim_after_crashes(cluster: Cluster, group: Group, crashes: int) -> Claim:
+    """The claim that the group would have if it were itself required to survive these crashes."""
+    required = replace(group, promises=replace(group.promises, crash=crashes))
+    return claim_of_template(cluster, group, next(recovery_templates(cluster, required)))
 
 
 def noticed_at_once(cluster: Cluster, group: Group) -> Iterator[Claim]:

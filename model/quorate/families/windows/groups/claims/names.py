@@ -8,7 +8,7 @@ from quorate.families.windows.groups.claims import (
     sites,
     templates,
 )
-from quorate.families.windows.membership.claims.names import OF_ROLES
+from quorate.families.windows.membership.claims.names import CAN_RUN_AFTER
 from quorate.families.windows.names import OF_COPIES
 
 TEMPLATES = [
@@ -22,7 +22,7 @@ OF_GROUPS = (
     *dict.fromkeys(template.name for template in TEMPLATES),
     # The templates about sites are made for each cluster.
     *(sites.CAN_RUN, sites.DATA_IN_REACH),
-    *OF_ROLES,
+    *(CAN_RUN_AFTER + fault for fault in ("cut", "partition", "risk")),
     *OF_COPIES,
 )
 

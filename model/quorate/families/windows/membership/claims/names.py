@@ -50,8 +50,8 @@ SURVIVES = "survives-"
 
 CAN_RUN_AFTER = "can-run-after-"
 
-OF_ROLES = tuple(CAN_RUN_AFTER + fault for fault in ("cut", "partition", "risk"))
-"""The claims about a role that the membership model decides."""
+OF_ROLES = f"{CAN_RUN_AFTER}*"
+"""The pattern for the claims about a role that the membership model decides."""
 
 OF_MEMBERSHIP = (
     *(name.value for name in ClaimName),
@@ -66,3 +66,13 @@ def is_of_membership(name: str) -> bool:
     faults = {*name.removeprefix(SURVIVES).split("-then-")}
     in_order = name.startswith(SURVIVES) and faults <= {fault.value for fault in Fault}
     return in_order or name in OF_MEMBERSHIP
+
+
+def is_of_roles(name: str) -> bool:
+    """Whether a user has named a claim about a role that the membership model decides."""
+    return name.startswith(CAN_RUN_AFTER) and is_of_membership(quorum_name(name))
+
+
+def quorum_name(name: str) -> str:
+    """The claim about quorum that belongs to the claim about a role which a user has named."""
+    return name.replace(CAN_RUN_AFTER, SURVIVES, 1)

@@ -1,4 +1,4 @@
-"""The claims that each role can still run after a failure domain or the network has failed.
+"""The claims that each role can still run after a failure domain, a partition or several faults.
 
 Quorum is not enough: the nodes that keep it may include no owner of a role, or lack its data. Each
 claim has the faults of a claim about quorum, which covers the runs in which the cluster stops.
@@ -9,25 +9,27 @@ from dataclasses import dataclass, replace
 
 import z3
 
-from quorate.checker.claim import Claim, Expectation, SideCondition
+from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.families.windows.config import Cluster, Fault, Group, Requirements, Risk, SiteLink
 from quorate.families.windows.config.needs import needs_of
 from quorate.families.windows.config.requirements import CUT
-from quorate.families.windows.membership.claims import covers
-from quorate.families.windows.membership.claims.names import CAN_RUN_AFTER, OF_ROLES, SURVIVES
+from quorate.families.windows.membership.claims import covers, properties
+from quorate.families.windows.membership.claims.names import CAN_RUN_AFTER, SURVIVES
 from quorate.families.windows.membership.claims.partial_faults import checked_links
 from quorate.families.windows.membership.claims.shared_risks import (
     checked_risks,
     survives_risk,
 )
 from quorate.families.windows.membership.claims.survival import most, survives_often
+from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.model import Membership
-from quorate.families.windows.membership.role_needs import needs_under
+from quorate.families.windows.membership.role_needs import fatal_sites, needs_under
 from quorate.families.windows.membership.scenario import MembershipScenario
 from quorate.families.windows.membership.simulation.incidents import shared_risk
-from quorate.system import Always
-from quorate.system.connectives import And, Or
+from quorate.system import Always, Formula
+from quorate.system.connectives import And, Not, Or
 from quorate.system.counting.sets import empty, meets
+from quorate.system.counting.unary import marks_are
 from quorate.text import enumerated, number_of, written
 
 
@@ -35,10 +37,12 @@ from quorate.text import enumerated, number_of, written
 class CanRun:
     """The property that every running partition has a node from each set in `needed`.
 
-    Nodes are given by position, so that roles with the same needs share one answer.
+    No partition may run after exactly the sites of an entry in `fatal` have failed. Nodes and sites
+    are given by position, so that roles with the same needs share one answer.
     """
 
     needed: tuple[tuple[int, ...], ...]
+    fatal: tuple[tuple[int, ...], ...] = ()
 
     def __call__(self, model: Membership) -> Always:
         state, names = model.state, model.cluster.node_names
@@ -49,7 +53,26 @@ class CanRun:
         if model.assumptions.risk:
             # These steps are one fault, so the states between them do not count.
             can_run = z3.Implies(covers.all_faults_happened(model).formula, can_run)
+        if self.fatal:
+            has_lost_data = Or(*(_have_failed(model, sites) for sites in self.fatal))
+            can_run = And(can_run, Or(empty(state.running), Not(has_lost_data)))
+        if model.assumptions.faults.isolation:
+            # The claim about quorum reports a cluster that runs only on an isolated node.
+            can_run = Or(empty(state.running & ~state.isolated), can_run)
         return Always("can-run", can_run)
+
+
+def _have_failed(model: Membership, positions: tuple[int, ...]) -> Formula:
+    """Whether exactly these sites are down, and as many sites have failed."""
+    state = model.state
+    assert state.spent is not None
+    facts = [marks_are(state.spent.counters[ActionLabel.SITE_FAILURE].term, len(positions))]
+    for position, site in enumerate(state.constants.sites):
+        works = meets(state.up, site.nodes)
+        if site.has_witness:
+            works = Or(works, state.witness_up)
+        facts.append(Not(works) if position in positions else works)
+    return And(*facts)
 
 
 def role_claims(
@@ -69,8 +92,8 @@ def role_claims_under(scenario: MembershipScenario, of_quorum: Iterable[Claim]) 
     if assumed.sites_apart and not assumed.whom:
         of_quorum = (*of_quorum, survives_risk(scenario.cluster, assumed))
     for claim in of_quorum:
-        if _name(claim).partition("(")[0] in OF_ROLES:
-            yield from (_of_role(claim, role) for role in scenario.cluster.groups)
+        if assumed.risk or claim.make_property is properties.survives:
+            yield from (of_role(claim, role) for role in scenario.cluster.groups)
 
 
 def is_in_manual_site(cluster: Cluster, role: Group) -> bool:
@@ -92,7 +115,7 @@ def _of_network(
             yield replace(claim, expectation=expectation, remedy=remedy)
     if times := min(requirements.partition, most(Fault.PARTITION, cluster)):
         of_quorum = survives_often(cluster, Fault.PARTITION, times)
-        yield from (_of_role(of_quorum, role) for role in roles)
+        yield from (of_role(of_quorum, role) for role in roles)
 
 
 def _of_risks(cluster: Cluster, requirements: Requirements, roles: list[Group]) -> Iterator[Claim]:
@@ -129,23 +152,37 @@ def _of_roles(
     affected = {site for pair in sites_apart for site in pair if not cluster.nodes_in(site)}
     for role in roles:
         if assumed.whom or any(affected & {*row.sites} for row in cluster.storage_of(role)):
-            yield role, _of_role(of_quorum, role)
+            yield role, of_role(of_quorum, role)
+
+
+def faults_of(of_quorum: Claim) -> str:
+    """The faults of a claim about a sequence, in words."""
+    assert isinstance(of_quorum.topic, Topic)
+    return of_quorum.topic.ending
 
 
 def _name(of_quorum: Claim) -> str:
     return CAN_RUN_AFTER + of_quorum.name.removeprefix(SURVIVES)
 
 
-def _of_role(of_quorum: Claim, role: Group) -> Claim:
+def of_role(of_quorum: Claim, role: Group) -> Claim:
+    """The claim that the nodes which keep quorum after the same faults can run the role."""
     scenario = of_quorum.scenario
     assert isinstance(scenario, MembershipScenario)
     cluster, assumed = scenario.cluster, scenario.assumptions
     name = written(role.name)
     needed = [need.nodes for need in needs_under(cluster, role, assumed)]
-    fault = number_of(assumed.faults.partition or 0, "network partition")
+    site_names = [site.name for site in cluster.sites]
+    fatal = fatal_sites(cluster, role, assumed)
+    conditions = [*_needs_of_other_roles(cluster, role)]
     if assumed.risk:
         fault = f"the loss of {written(assumed.risk)}"
-    conditions = [*_needs_of_other_roles(cluster, role)]
+    elif assumed.faults.partition and not assumed.in_order:
+        fault = number_of(assumed.faults.partition, "network partition")
+    else:
+        # After a sequence, the needs of other roles are decided, or leave the claim UNKNOWN.
+        conditions = []
+        fault = faults_of(of_quorum)
     return replace(
         of_quorum,
         name=_name(of_quorum),
@@ -154,11 +191,13 @@ def _of_role(of_quorum: Claim, role: Group) -> Claim:
         why="a cluster that keeps quorum is of no use if none of its nodes can run the role",
         violation=f"the cluster keeps quorum, but cannot run {name}",
         make_property=CanRun(
-            tuple(tuple(map(cluster.node_names.index, nodes)) for nodes in needed)
+            tuple(tuple(map(cluster.node_names.index, nodes)) for nodes in needed),
+            tuple(tuple(map(site_names.index, sites)) for sites in fatal),
         ),
         provided=SideCondition.all_of(conditions) if conditions else None,
         sources=(*of_quorum.sources, "G5: a role runs on its possible owners only (wsfc.md 5.2)"),
         implies=(),
+        refused=None,
     )
 
 

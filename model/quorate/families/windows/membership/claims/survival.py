@@ -120,6 +120,23 @@ def survivability(cluster: Cluster, requirements: Requirements) -> Iterator[Clai
     yield from _any_two(cluster, requirements)
 
 
+def of_sequences(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
+    """The claims about required sequences that the roles must survive too.
+
+    Partitions are left out, because `role_claims` covers any number of them.
+    """
+    requirements = _of_sites(cluster, requirements)
+    for fault in (Fault.CRASH, Fault.ISOLATION, Fault.SITE):
+        times = min(requirements.times(fault), most(fault, cluster))
+        if times > 1:
+            yield replace(survives_often(cluster, fault, times), expectation=Expectation.HOLDS)
+    for faults in requirements.in_order:
+        if all(most(fault, cluster) for fault in faults):
+            yield _survives_in_order(cluster, faults)
+    if requirements.any_two:
+        yield from _any_two(cluster, requirements)
+
+
 def _patching_of_pool(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
     """If the storage needs every node, keeping the cluster's quorum does not make patching safe."""
     pool, reboot = cluster.storage_pool, (Fault.REBOOT,)
@@ -408,6 +425,7 @@ def _survives_any_two(
         + _not_promised(cluster, faults)
         + (f"; NOT included, because it may stop the cluster alone: {besides}" if besides else "")
         + ("; site failures take long to check, and need any_two = true" if long else ""),
+        topic=Topic.survival("any two faults") if promised else "",
         why="a second fault may come before the first is repaired",
         make_property=properties.survives if promised else properties.survives_together,
         expectation=Expectation.HOLDS if promised else Expectation.OPEN,

@@ -140,7 +140,7 @@ def caveats(run: Run, conclusion: Conclusion) -> Iterator[Caveat]:
     matters."""
     if run.context.mutant is not None:
         return
-    if conclusion.runs_apart:
+    if conclusion.runs_apart and not run.context.about:
         yield Caveat.CLIENTS
     if run.end.partitions and not has_pool(run) and has_half(run):
         yield Caveat.POOL_TIE

@@ -6,6 +6,7 @@ from quorate.families.windows.membership.explanation.conclusion import conclude
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.steps import explain
 from quorate.families.windows.membership.explanation.violations import Fact, Violation, violated
+from quorate.families.windows.membership.labels import ActionLabel
 
 OF_STORAGE = frozenset({Violation.POOL_OFFLINE, Violation.VOLUME_OFFLINE})
 
@@ -26,8 +27,16 @@ def focus_of(run: Run) -> Focus:
     return Focus(votes_matter(run, fact), versions_matter(run, fact))
 
 
+def votes_matter_to_role(run: Run) -> bool:
+    """Votes explain a role's outage only if they stop nodes that are neither down nor isolated."""
+    steps = (e for e in explain(run) if e.event and e.event.label is not ActionLabel.ISOLATION)
+    return any(part.stops for entry in steps for part in entry.parts)
+
+
 def votes_matter(run: Run, fact: Fact | None) -> bool:
     """Votes explain a storage failure only if nodes stop for lack of them."""
+    if fact and fact.kind is Violation.ROLE_OFFLINE:
+        return votes_matter_to_role(run)
     if fact is None or fact.kind not in OF_STORAGE:
         return True
     return any(part.stops for entry in explain(run) for part in entry.parts)

@@ -53,6 +53,10 @@ class Run:
     def end(self) -> Situation:
         return self.moments[-1].situation
 
+    @property
+    def lost_sites(self) -> frozenset[str]:
+        return frozenset(m.event.site for m in self.moments if m.event and m.event.site)
+
     @cached_property
     def names(self) -> ClusterNames:
         return ClusterNames(self.cluster)

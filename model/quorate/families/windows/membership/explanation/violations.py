@@ -8,6 +8,7 @@ from itertools import combinations
 from typing import Self
 
 from quorate.checker.family import Chapter
+from quorate.families.windows.config.copies import Damage
 from quorate.families.windows.config.obstacles import obstacles
 from quorate.families.windows.config.pool import FaultDomain, Pool
 from quorate.families.windows.config.reach import Need, NeedKind, remote_storage_site, sites_left
@@ -36,7 +37,7 @@ from quorate.families.windows.membership.explanation.reason_text import (
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.vote_text import arithmetic, witness_words
 from quorate.families.windows.membership.labels import ActionLabel
-from quorate.families.windows.membership.role_needs import damage_under, needs_under
+from quorate.families.windows.membership.role_needs import needs_under
 from quorate.families.windows.obstacle_text import obstacle_clauses
 from quorate.text import agreeing, capital, enumerated, number_of, written
 
@@ -216,7 +217,7 @@ def _role_offline(run: Run) -> Fact | None:
     roles = run.cluster.groups_named([run.context.about])
     if not (roles and run.end.partitions):
         return None
-    needs = needs_under(run.cluster, roles[0], run.assumptions)
+    needs = needs_under(run.cluster, roles[0], run.assumptions, run.lost_sites)
     sides = run.names.by_order(run.end.partitions)
     unmet = [(need, side) for need in needs for side in sides if side.isdisjoint(need.nodes)]
     if not unmet:
@@ -251,7 +252,7 @@ def _lack(run: Run, need: Need) -> str:
     stores = []
     for row in need.storage:
         name = f"{'disk' if need.reason is NeedKind.DISK else 'volume'} {written(row.name)}"
-        sites = [*map(written, sites_left(row, damage_under(run.assumptions)))]
+        sites = [*map(written, sites_left(row, Damage(sites=run.lost_sites)))]
         if row.sites and not sites:
             return f"its {name} goes down with site {enumerated([*map(written, row.sites)])}"
         stores.append(f"{name} in site {enumerated(sites, 'or')}" if sites else name)

@@ -1,6 +1,6 @@
 """Tells a counterexample or a what-if outcome in a few panels."""
 
-from collections.abc import Sequence, Set
+from collections.abc import Collection, Sequence, Set
 from dataclasses import dataclass, replace
 
 from quorate.drawing.dot import Drawing
@@ -11,9 +11,10 @@ from quorate.drawing.quorum import Panel, Scene, Site
 from quorate.families.windows.membership.explanation.conclusion import conclude
 from quorate.families.windows.membership.explanation.event_text import caption, faults_in_words
 from quorate.families.windows.membership.explanation.run import Run
-from quorate.families.windows.membership.explanation.violations import violated
+from quorate.families.windows.membership.explanation.violations import Violation, violated
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.picture.headline import headline
+from quorate.families.windows.membership.picture.roles import primaries, with_copies
 from quorate.families.windows.membership.picture.site_plan import scene_of
 from quorate.families.windows.membership.picture.states import RUNNING, States
 from quorate.text import written
@@ -31,6 +32,9 @@ class Step:
     moment: int
     marks: Sequence[tuple[Set[str], str, Look]] = ()
     """The conditions of nodes that the trace does not record, such as being paused."""
+    primary: str = ""
+    """The node with the primary replica, if the diagram follows an availability group."""
+    lost_arrays: Collection[tuple[str, str | None]] = ()
 
 
 def diagram(run: Run) -> Drawing:
@@ -38,6 +42,10 @@ def diagram(run: Run) -> Drawing:
     end = conclude(run)
     states = States(run, violated(run, end))
     steps = [Step(entry.number, caption(run, entry), entry.number) for entry in states.entries]
+    if states.fact and states.fact.kind is Violation.ROLE_OFFLINE:
+        [role] = run.cluster.groups_named([run.context.about])
+        states = replace(states, role=role)
+        steps = [replace(s, primary=n) for s, n in zip(steps, primaries(run, role), strict=True)]
     for entry in states.entries:
         if entry.against_rules:
             step = steps[entry.number]
@@ -106,6 +114,11 @@ def _panel(states: States, step: Step) -> Panel:
             state = (word, *(line for line in card.state if line != RUNNING))
             worst = card.look if card.look is Look.WRONG else look
             cards[node] = replace(card, state=state, look=worst)
+    if states.role:
+        panel = with_copies(panel, states.run, states.role, step.lost_arrays)
+        if card := cards.get(step.primary):
+            state = (f"primary of {written(states.role.name)}", *card.state)
+            cards[step.primary] = replace(card, state=tuple(s for s in state if s != RUNNING))
     return replace(panel, nodes=cards)
 
 

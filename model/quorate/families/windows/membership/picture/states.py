@@ -8,21 +8,22 @@ from functools import cached_property
 from quorate.drawing.looks import Look
 from quorate.drawing.panels import Card
 from quorate.drawing.quorum import Panel, Votes
-from quorate.families.windows.config.obstacles import obstacles
+from quorate.families.windows.config import Group
 from quorate.families.windows.membership.explanation.entries import Entry
 from quorate.families.windows.membership.explanation.focus import (
     OF_STORAGE,
     versions_matter,
     votes_matter,
+    votes_matter_to_role,
 )
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.steps import explain
 from quorate.families.windows.membership.explanation.violations import Fact, Violation
+from quorate.families.windows.membership.picture.roles import role_lines
 from quorate.families.windows.membership.picture.site_plan import weight, witness_card
 from quorate.families.windows.membership.picture.storage import with_storage
 from quorate.families.windows.membership.role_needs import needs_under
 from quorate.families.windows.membership.situation import Situation
-from quorate.families.windows.obstacle_text import obstacle_label
 
 _CULPRITS = {
     Violation.WRONG_HALF: "wrong site",
@@ -48,10 +49,14 @@ _MOST_COUNTS = 4
 
 @dataclass(frozen=True)
 class States:
-    """The states of a trace, which ends with the violation `fact` if it is a counterexample."""
+    """The states of a trace, which ends with the violation `fact` if it is a counterexample.
+
+    If the trace ends with a `role` offline in a running cluster, the nodes show their part in it.
+    """
 
     run: Run
     fact: Fact | None
+    role: Group | None = None
 
     @cached_property
     def entries(self) -> tuple[Entry, ...]:
@@ -70,11 +75,14 @@ class States:
         )
         if self.fact and self.fact.kind in OF_STORAGE:
             return with_storage(panel, self.run, self.fact, step)
+        has_witness_failed = not all(moment.situation.witness_up for moment in self.run.moments)
+        if self.role and not (self.shows_votes or has_witness_failed):
+            return replace(panel, witness=None, witness_paths=())
         return panel
 
     @cached_property
     def shows_votes(self) -> bool:
-        return votes_matter(self.run, self.fact)
+        return votes_matter_to_role(self.run) if self.role else votes_matter(self.run, self.fact)
 
     def _node(self, entry: Entry, node: str, fact: Fact | None) -> Card:
         now, names = entry.after, self.run.names
@@ -121,14 +129,10 @@ class States:
     def _details(self, now: Situation, node: str) -> Iterator[str]:
         """Yield what matters about a node only for this kind of violation."""
         cluster, kind = self.run.cluster, self.fact.kind if self.fact else None
-        if kind is Violation.ROLE_OFFLINE:
-            [role] = cluster.groups_named([self.run.context.about])
-            if node not in cluster.can_run(role):
-                yield next(
-                    map(obstacle_label, obstacles(cluster, role, [node])), "cannot run the role"
-                )
-            elif now is self.run.end and node in now.running:
-                needs = needs_under(cluster, role, self.run.assumptions)
+        if role := self.role:
+            yield from role_lines(cluster, role, node)
+            if self.fact and now is self.run.end and node in now.running & {*cluster.can_run(role)}:
+                needs = needs_under(cluster, role, self.run.assumptions, self.run.lost_sites)
                 if any(need.storage and now.running.isdisjoint(need.nodes) for need in needs):
                     yield "storage unreachable"
         elif kind in OF_STORAGE:
