@@ -7,7 +7,7 @@ import pytest
 from quorate.families.windows.claims import claims_about
 from quorate.families.windows.groups.claims.names import OF_GROUPS
 from quorate.families.windows.membership.claims.catalogue import asked_by_name
-from quorate.families.windows.membership.claims.names import is_of_membership
+from quorate.families.windows.membership.claims.names import is_of_membership, is_of_roles
 from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.readers import read_cluster
 
@@ -22,5 +22,6 @@ def test_the_lists_have_the_claims_about_all_examples():
             name = in_any_reading(claim.name).partition("(")[0]
             (of_groups if claim.about else of_membership).add(name)
     # Only a design in which replicas can meet has this claim; see test_supported_designs.py.
-    assert of_groups == {*OF_GROUPS}
+    assert of_groups >= {*OF_GROUPS}
+    assert all(map(is_of_roles, of_groups - {*OF_GROUPS}))
     assert [name for name in of_membership if not is_of_membership(name)] == []

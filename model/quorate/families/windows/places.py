@@ -28,6 +28,7 @@ from quorate.families.windows.config.obstacles import (
 from quorate.families.windows.config.requirements import OPTIONAL_PROPERTIES
 from quorate.families.windows.membership.claims.steps import StepsScenario
 from quorate.families.windows.membership.claims.survival import ONE_CRASH, promised_under
+from quorate.families.windows.membership.role_needs import fatal_sites
 from quorate.families.windows.membership.scenario import MembershipScenario
 from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.readers import Imported, key_path
@@ -81,6 +82,11 @@ def _suspects(imported: Imported, claim: Claim) -> Iterator[KeyPath]:
                 if not role.automatic_failover_set[1:]:
                     yield from _without(cluster, role, risk.nodes)
                 yield "risks", index
+        if isinstance(claim.scenario, MembershipScenario) and not risk_of(claim):
+            fatal = fatal_sites(cluster, role, claim.scenario.assumptions)
+            rows = (row for row in cluster.storage_of(role) if row.sites in fatal)
+            yield from (("storage", cluster.storage.index(row), "sites") for row in rows)
+            yield from _without(cluster, role, cluster.can_run(role))
         if name == "can-be-drained" and needed_for_quorum(cluster):
             yield from _quorum_settings(cluster, name)
         yield role_key(cluster, role)

@@ -18,7 +18,7 @@ def damage_under(assumed: Assumptions) -> Damage:
 def needs_under(
     cluster: Cluster, role: Group, assumed: Assumptions, lost_sites: Collection[str] = ()
 ) -> tuple[Need, ...]:
-    """What the role needs. `lost_sites` have failed in a trace, although the scenario names none."""
+    """What the role needs. In a sequence, only the trace shows the `lost_sites`."""
     damage = Damage(sites=damage_under(assumed).sites.union(lost_sites))
     disconnected = frozenset(frozenset(pair) for pair in assumed.sites_apart)
     needs = needs_after(cluster, role, damage, disconnected)

@@ -342,7 +342,8 @@ KEYS = (
         "crash",
         Requirements().crash,
         "nodes",
-        "The number of nodes that crash, one after another.",
+        "The number of nodes that crash, one after another. Each role must survive them too, "
+        "unless it has its own number.",
     ),
     _survives(
         "isolation",
@@ -384,7 +385,8 @@ KEYS = (
     Key(
         "survives.in_order",
         Shape.TABLES,
-        "Faults in a given order, each after the cluster has settled.",
+        "Faults in a given order, each after the cluster has settled. Each role must survive them "
+        "too, unless its own requirement is weaker.",
         'in_order = [{ faults = ["witness", "reboot"] }]',
         otherwise="nothing",
     ),
@@ -428,8 +430,8 @@ KEYS = (
     Key(
         "survives.any_two",
         Shape.BOOLEAN,
-        "Whether the cluster must survive any two faults of different kinds, one after the "
-        "other. This includes each of them alone. Set to false to skip this check.",
+        "Whether the cluster and its roles must survive any two faults of different kinds, one "
+        "after the other. This includes each of them alone. Set to false to skip this check.",
         "any_two = true",
         otherwise="checked, but not required",
     ),

@@ -9,7 +9,6 @@ from quorate.drawing.figure import Headline
 from quorate.drawing.looks import Look
 from quorate.drawing.panels import Card
 from quorate.families.kit.outcome_picture import event_of, qualified
-from quorate.families.windows.config import Group
 from quorate.families.windows.config.steps import Faulty
 from quorate.families.windows.membership.explanation.conclusion import conclude
 from quorate.families.windows.membership.explanation.event_text import caption
@@ -92,9 +91,7 @@ def picture(outcomes: Outcomes, placement: Roles, answer: WhatIf, index: int) ->
         notes.append(f"This is one possible outcome{example and ', for example if '}{example}.")
     title, why, footnotes = qualified(answer, index, title, why, notes)
     headline = Headline(title, why, notes=footnotes, is_harmful=len(running) != 1 or bool(harms))
-    steps = _steps(script, trace, states, histories)
-    if states.role:
-        steps = [*_with_role(steps, placement, states.role, [*primaries(run, states.role)])]
+    steps = _with_role(_steps(script, trace, states, histories), placement, states)
     return told(states, headline, steps, [*cards, *_role_cards(roles)]).source()
 
 
@@ -140,16 +137,18 @@ def _steps(
     return steps
 
 
-def _with_role(
-    steps: Sequence[Step], placement: Roles, role: Group, usual: Sequence[str]
-) -> Iterator[Step]:
-    """Add the failed storage to each step, and the primary replica. `usual` is that of each moment."""
+def _with_role(steps: Sequence[Step], placement: Roles, states: States) -> Sequence[Step]:
+    """Add the failed storage and the primary replica to each step, if a role is followed."""
+    if (role := states.role) is None:
+        return steps
+    usual, marked = [*primaries(states.run, role)], []
     for count, (step, faulty) in enumerate(zip(steps, placement.script.faulty, strict=True)):
         owners = {state.node for state in placement.states_after(role, count)}
         primary = usual[step.moment]
         if primary not in owners:
             primary = owners.pop() if role.has_replicas and len(owners) == 1 else ""
-        yield replace(step, primary=primary, lost_arrays=faulty.lost_arrays)
+        marked.append(replace(step, primary=primary, lost_arrays=faulty.lost_arrays))
+    return marked
 
 
 def _marks(faulty: Faulty) -> list[tuple[Set[str], str, Look]]:

@@ -130,12 +130,10 @@ def _folded(states: States, steps: Sequence[Step]) -> list[list[Step]]:
     stretches = [[steps[0]]]
     for step in steps[1:]:
         event = run.moments[step.moment].event
-        if (
-            event
-            and event.label is ActionLabel.ADJUST_VOTES
-            and not states.shows_votes
-            and stretches[1:]
-        ):
+        # A what-if step includes the cluster's reactions, so it may end with an adjustment too.
+        is_one_event = step.moment == stretches[-1][-1].moment + 1
+        is_adjustment = is_one_event and event and event.label is ActionLabel.ADJUST_VOTES
+        if is_adjustment and not states.shows_votes and stretches[1:]:
             stretches[-1].append(step)
         else:
             stretches.append([step])
