@@ -104,8 +104,7 @@ def test_a_weaker_requirement_applies_and_is_reported(tmp_path, settings, own, i
 @pytest.mark.parametrize("requirement", [PATCH_NIGHT, "survives.any_two = true"])
 def test_a_stored_scenario_leads_back_to_its_claims(tmp_path, requirement):
     loaded = quorate.load(design(tmp_path, requirement, rivals("ABC")))
-    claims = [c for c in loaded.family.claims(loaded.config) if c.about and "two" in c.topic]
-    claims += (c for c in loaded.family.claims(loaded.config) if c.about and "reboot" in c.topic)
+    claims = [c for c in loaded.family.claims(loaded.config) if c.about and "survive" in c.topic]
     assert len(claims) == 4
     for claim in claims:
         [found] = (other for other in claims_under(claim.scenario) if other.title == claim.title)

@@ -92,7 +92,8 @@ def role_claims_under(scenario: MembershipScenario, of_quorum: Iterable[Claim]) 
     if assumed.sites_apart and not assumed.whom:
         of_quorum = (*of_quorum, survives_risk(scenario.cluster, assumed))
     for claim in of_quorum:
-        if assumed.risk or claim.make_property is properties.survives:
+        is_survival = claim.make_property is properties.survives and isinstance(claim.topic, Topic)
+        if assumed.risk or is_survival:
             yield from (of_role(claim, role) for role in scenario.cluster.groups)
 
 

@@ -116,7 +116,8 @@ def _panel(states: States, step: Step) -> Panel:
             cards[node] = replace(card, state=state, look=worst)
     if states.role:
         panel = with_copies(panel, states.run, states.role, step.lost_arrays)
-        if card := cards.get(step.primary):
+        if step.primary:
+            card = cards[step.primary]
             state = (f"primary of {written(states.role.name)}", *card.state)
             cards[step.primary] = replace(card, state=tuple(s for s in state if s != RUNNING))
     return replace(panel, nodes=cards)
