@@ -76,6 +76,7 @@ MUTANTS = (
     ("can-run-after-cut(Main - DR)", "small/manual-site", M.RUNS_WITHOUT_QUORUM),
     ("can-run-after-partition(1)", "small/manual-site", M.RUNS_WITHOUT_QUORUM),
     ("can-run-after-risk(Router)", "small/manual-site", M.RUNS_WITHOUT_QUORUM),
+    ("can-run-after-isolation(2)", "small/stretched-storage", M.RUNS_WITHOUT_QUORUM),
     ("survives-freeze", "small/partial-faults", M.STOPS_ON_ANY_LOSS),
     ("survives-stalled-disk", "small/partial-faults", M.STOPS_ON_ANY_LOSS),
     ("survives-cut", "small/partial-faults", M.STOPS_ON_ANY_LOSS),

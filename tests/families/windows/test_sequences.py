@@ -116,3 +116,32 @@ def test_an_unmodelled_setting_reaches_the_sequence(tmp_path):
     loaded = quorate.load(design(tmp_path, PATCH_NIGHT, f"unmodelled = [{{ {setting} }}]", SHOP))
     [claim] = (c for c in loaded.family.claims(loaded.config) if c.name == AFTER_PATCH_NIGHT)
     assert loaded.family.why_unknown(loaded.config, claim)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("requirement", "roles", "name", "steps", "causes"),
+    [
+        (
+            PATCH_NIGHT,
+            SHOP,
+            AFTER_PATCH_NIGHT,
+            ["shutdown B", "crash A"],
+            ["A, primary of Shop, synchronous replica", "C, running, asynchronous replica"],
+        ),
+        (
+            SITE_THEN_CRASH,
+            FILES,
+            "can-run-after-site-then-crash",
+            ["crash B", "lose-site North"],
+            ["Disk, online", "Disk, down"],
+        ),
+    ],
+    ids=["replicas", "storage"],
+)
+def test_the_diagrams_show_the_cause(tmp_path, *, requirement, roles, name, steps, causes):
+    file = design(tmp_path, requirement, roles)
+    [result], [outcome] = results(file, name), quorate.what_if(file, *steps).outcomes
+    for picture in (result.run.picture(), outcome.picture()):
+        assert [cause for cause in causes if cause not in picture] == []
+        assert " votes, quorum" not in picture

@@ -4,9 +4,9 @@ The membership model shows that a node is left which can run the role. If the ro
 that node, the group model decides whether it does, or else the answer is UNKNOWN.
 """
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from heapq import nlargest
 
 from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.families.windows.config import Cluster, Fault, Group, Requirements
@@ -61,11 +61,9 @@ class RequiredSequence:
         """A lower bound on the number of remaining nodes that can run the role."""
         if self.assumed.faults.partition:
             return 0
-        owners = {*self.cluster.can_run(role)}
-        shares = [
-            len(owners.intersection(self.cluster.nodes_in(s.name))) for s in self.cluster.sites
-        ]
-        return len(owners) - self.nodes - sum(nlargest(self.sites, shares))
+        owners = self.cluster.can_run(role)
+        by_site = Counter(node.site for node in self.cluster.nodes if node.name in owners)
+        return len(owners) - self.nodes - sum(count for _, count in by_site.most_common(self.sites))
 
     def roles(self, acceptances: Sequence[Acceptance]) -> tuple[Group, ...]:
         """The roles that must survive the sequence."""
@@ -165,7 +163,9 @@ def _doubts(sequence: RequiredSequence, role: Group, exempt: set[str]) -> Iterat
     cluster, assumed = sequence.cluster, sequence.assumed
     hindrance = _hindrance(cluster, role.name, exempt)
     is_crowded = sequence.owners_left(role) <= len(cluster.rivals(role))
-    if hindrance and not sequence.is_of_single_nodes and (is_crowded or hindrance != _CROWDED):
+    if hindrance == _CROWDED and not is_crowded:
+        hindrance = ""
+    if hindrance and not sequence.is_of_single_nodes:
         yield hindrance
     has_rule = any(map(role.is_ruled_apart_from, cluster.rivals(role)))
     if has_rule and is_crowded and not cluster.enforced_anti_affinity:
@@ -175,7 +175,7 @@ def _doubts(sequence: RequiredSequence, role: Group, exempt: set[str]) -> Iterat
         yield "it needs a replica on an instance with a weaker requirement"
     if assumed.faults.partition:
         needs = needs_in_any_partition(cluster, role, is_first=False)
-        if any(len(need.nodes) < len(cluster.nodes) for need in needs):
+        if not all({*need.nodes}.issuperset(cluster.can_run(role)) for need in needs):
             yield "a partition may cut it off from its storage"
     # After other faults, the state may not show which of the sites without members has failed.
     has_other_faults = sum(filter(None, assumed.budgets.values())) > sequence.sites

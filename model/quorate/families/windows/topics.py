@@ -1,6 +1,5 @@
 """The checks in a Windows cluster report, and the properties that decide each check."""
 
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
@@ -193,8 +192,6 @@ def with_topics(cluster: Cluster, claims: Iterable[Claim]) -> tuple[Claim, ...]:
         joined[_RESTARTS] = joined[_BACK]
         drained = _without(cluster, every, "can-be-drained")
         joined[PATCHING] = PATCHING.qualified(drained)
-    of_roles = _with_roles(cluster, [(claim, joined.get(topic, topic)) for claim, topic in every])
-    joined = of_roles | {topic: of_roles.get(worded, worded) for topic, worded in joined.items()}
     return tuple(
         replace(
             claim,
@@ -206,23 +203,6 @@ def with_topics(cluster: Cluster, claims: Iterable[Claim]) -> tuple[Claim, ...]:
         )
         for claim, topic in every
     )
-
-
-def _with_roles(cluster: Cluster, claims: Sequence[tuple[Claim, str]]) -> dict[str, Topic]:
-    """Reword the checks of survival that have a claim about every role."""
-    checked = defaultdict[str, set[str]](set)
-    for claim, topic in claims:
-        checked[topic].add(claim.about)
-    return {
-        topic: Topic(
-            f"Do the cluster and its roles survive {topic.ending}?",
-            "The cluster and its roles survive",
-            topic.ending,
-        )
-        for topic, roles in checked.items()
-        if isinstance(topic, Topic) and topic == Topic.survival(topic.ending)
-        if cluster.groups and roles.issuperset(cluster.group_names)
-    }
 
 
 def _rank(claim: Claim, topic: str) -> int:
