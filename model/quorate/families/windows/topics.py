@@ -19,8 +19,8 @@ from quorate.families.windows.config.requirements import AFTER_FREEZE
 from quorate.families.windows.membership.claims.limits import limit_of
 from quorate.families.windows.membership.claims.names import CAN_RUN_AFTER, SURVIVES
 from quorate.families.windows.membership.claims.partial_faults import LINK_QUORUM
+from quorate.families.windows.membership.claims.properties import survives_together
 from quorate.families.windows.membership.claims.roles import faults_of, is_in_manual_site
-from quorate.families.windows.membership.claims.survival import TWO_HARMLESS
 from quorate.families.windows.names import BY_HAND, in_any_reading
 from quorate.families.windows.readers import Imported
 from quorate.families.windows.sequences import required_sequences
@@ -209,7 +209,7 @@ def _rank(claim: Claim, topic: str) -> int:
     """Rank a claim's question. Warnings that even a healthy two-node cluster gets come last."""
     if claim.name == BY_HAND:
         return _RANKS[_TOPICS["data-in-reach"]]
-    is_routine = topic == _CUT_OFF or claim.name.startswith(TWO_HARMLESS)
+    is_routine = topic == _CUT_OFF or claim.make_property is survives_together
     if is_routine and claim.expectation is Expectation.OPEN:
         return len(_RANKS) + _RANKS[topic]
     return _RANKS.get(topic, len(_RANKS))

@@ -6,7 +6,8 @@ A cluster may have further weaknesses of its own, which `membership/avoidable.py
 from quorate.checker.claim import Claim, Expectation
 from quorate.families.windows.config import Cluster, WayOfIsolated
 from quorate.families.windows.membership.assumptions import Assumptions
-from quorate.families.windows.membership.claims.survival import PAIR, TWO_HARMLESS
+from quorate.families.windows.membership.claims.properties import survives_together
+from quorate.families.windows.membership.claims.survival import PAIR
 from quorate.families.windows.membership.scenario import MembershipScenario
 
 
@@ -19,7 +20,7 @@ def limit_of(claim: Claim, cluster: Cluster) -> str:
         return "Roles that should stay apart can share a node in any two-node cluster."
     if not isinstance(scenario, MembershipScenario):
         return ""
-    if claim.name.startswith(TWO_HARMLESS):
+    if claim.make_property is survives_together:
         return _of_two_faults(cluster, scenario.assumptions)
     if claim.name == "survives-isolation(1)" and cluster.witness and _size(cluster) == PAIR:
         voters = [node.name for node in cluster.nodes if node.votes]
