@@ -195,6 +195,10 @@ def unlisted_claims() -> Iterator[Claim]:
     steps = StepsScenario(pair, "one crash", ("crash SQL-A",))
     yield mutated(survives_steps(steps), InScript(stops.name, stops.sentence))
 
+    # Only the role's owners vote, so one of them is left for as long as the cluster has quorum.
+    two_crashes = claims_about(read("small/manual-site").cluster, Requirements(crash=2))
+    yield mutated(named(two_crashes, "can-run-after-crash")[0], M.RUNS_WITHOUT_QUORUM)
+
     web = read("web-pair").cluster
     yielding = claims_if_rules_yield(web, web.group_names)
     yield mutated(named(yielding, "comes-back-after-crash-if-rules-yield")[0], G.LEAVES_LOST)
