@@ -76,6 +76,7 @@ MUTANTS = (
     ("can-run-after-cut(Main - DR)", "small/manual-site", M.RUNS_WITHOUT_QUORUM),
     ("can-run-after-partition(1)", "small/manual-site", M.RUNS_WITHOUT_QUORUM),
     ("can-run-after-risk(Router)", "small/manual-site", M.RUNS_WITHOUT_QUORUM),
+    ("can-run-after-isolation(2)", "small/stretched-storage", M.RUNS_WITHOUT_QUORUM),
     ("survives-freeze", "small/partial-faults", M.STOPS_ON_ANY_LOSS),
     ("survives-stalled-disk", "small/partial-faults", M.STOPS_ON_ANY_LOSS),
     ("survives-cut", "small/partial-faults", M.STOPS_ON_ANY_LOSS),
@@ -193,6 +194,10 @@ def unlisted_claims() -> Iterator[Claim]:
 
     steps = StepsScenario(pair, "one crash", ("crash SQL-A",))
     yield mutated(survives_steps(steps), InScript(stops.name, stops.sentence))
+
+    # Only the role's owners vote, so one of them is left for as long as the cluster has quorum.
+    two_crashes = claims_about(read("small/manual-site").cluster, Requirements(crash=2))
+    yield mutated(named(two_crashes, "can-run-after-crash")[0], M.RUNS_WITHOUT_QUORUM)
 
     web = read("web-pair").cluster
     yielding = claims_if_rules_yield(web, web.group_names)

@@ -19,13 +19,14 @@ from quorate.families.windows.config.requirements import AFTER_FREEZE
 from quorate.families.windows.membership.claims.limits import limit_of
 from quorate.families.windows.membership.claims.names import CAN_RUN_AFTER, SURVIVES
 from quorate.families.windows.membership.claims.partial_faults import LINK_QUORUM
-from quorate.families.windows.membership.claims.roles import is_in_manual_site
-from quorate.families.windows.membership.claims.survival import TWO_HARMLESS
+from quorate.families.windows.membership.claims.properties import survives_together
+from quorate.families.windows.membership.claims.roles import faults_of, is_in_manual_site
 from quorate.families.windows.names import BY_HAND, in_any_reading
 from quorate.families.windows.readers import Imported
+from quorate.families.windows.sequences import required_sequences
 from quorate.families.windows.unpromised import GROUP_PROMISES
 from quorate.report.text.results import some
-from quorate.text import escaped
+from quorate.text import agreeing, escaped
 lazy from quorate.families.windows.advice.commands import adding
 
 _SPLIT = Topic(
@@ -208,7 +209,7 @@ def _rank(claim: Claim, topic: str) -> int:
     """Rank a claim's question. Warnings that even a healthy two-node cluster gets come last."""
     if claim.name == BY_HAND:
         return _RANKS[_TOPICS["data-in-reach"]]
-    is_routine = topic == _CUT_OFF or claim.name.startswith(TWO_HARMLESS)
+    is_routine = topic == _CUT_OFF or claim.make_property is survives_together
     if is_routine and claim.expectation is Expectation.OPEN:
         return len(_RANKS) + _RANKS[topic]
     return _RANKS.get(topic, len(_RANKS))
@@ -218,9 +219,9 @@ def _topic(claim: Claim) -> str:
     name = in_any_reading(claim.name)
     if name in _TOPICS:
         return _TOPICS[name]
-    if claim.about and not name.startswith((CAN_RUN_AFTER, BY_HAND)):
-        return _BACK
-    return claim.topic or f"Is it true that {claim.sentence}?"
+    if claim.topic:
+        return claim.topic
+    return _BACK if claim.about else f"Is it true that {claim.sentence}?"
 
 
 def _is_generic(claim: Claim) -> bool:
@@ -312,6 +313,11 @@ def not_checked(config: Imported) -> Iterator[str]:
         if is_in_manual_site(cluster, group) and not group.promises.is_written("site")
     ]:
         yield f"site and link failures for {some(standbys)}, which can run only in a manual site"
+    for sequence in required_sequences(cluster, requirements):
+        required = {role.name for role in sequence.roles(config.acceptances)}
+        if exempt := [name for name in cluster.group_names if name not in required]:
+            whose = agreeing(exempt, "its own requirement is", "their own requirements are")
+            yield f"{faults_of(sequence.of_quorum)} for {some(exempt)}, because {whose} weaker"
     promises = (
         ("crash = 0", "failover after a crash"),
         ("failure = false", "recovery from a resource failure"),
