@@ -19,6 +19,7 @@ from tests.sweeping import TIMES, more
 
 CASES = Path(__file__).parents[1] / "testdata" / "maintenance"
 FIVE = CASES / "five.crm"
+ROLE_IN_STEPS = "can-run-after-steps(night)"
 REBOOT_THEN_CRASH = 'in_order = [{ faults = ["reboot", "crash"] }]'
 
 
@@ -186,3 +187,38 @@ def test_a_guest_waits_only_for_the_node_that_it_is_on_by_then():
 def test_a_database_can_be_required_to_survive_a_reboot(tmp_path):
     [failure] = failures(checked(tmp_path, example("patroni-synchronous"), REBOOT_THEN_CRASH))
     assert failure.title == "survives-reboot-then-crash"
+
+
+def windows(tmp_path, text, *steps):
+    path = tmp_path / "cluster.toml"
+    path.write_text(f"survives.{night(*steps)}\n{text}", encoding="utf-8")
+    return path
+
+
+def test_a_role_has_to_survive_the_required_steps(tmp_path):
+    text = (CASES / "patch-night.toml").read_text(encoding="utf-8")
+    [failure] = failures(quorate.check(windows(tmp_path, text, "shutdown DB2", "crash DB1")))
+    assert failure.title == "can-run-after-steps(night) of Shop"
+    assert "Shop stops after step 2" in show(failure.trace_line()).text()
+    assert "primary of Shop" in failure.run.picture()
+    weaker = windows(tmp_path, f"{text}survives.crash = 1", "shutdown DB2", "crash DB1")
+    [checked] = quorate.check(weaker).clusters
+    assert checked.report.exit_code == 0
+    assert 'the steps "night" for Shop' in str(checked.report.skipped)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("steps", "failing"),
+    [
+        (["standby SQL1", "shutdown SQL1", "start SQL1", "end-standby SQL1", "crash SQL2"], []),
+        (["lose-site Main", "force SQL3", "force-move AG1 to SQL3"], []),
+        (["lose-site Main", "force SQL3"], ["can-run-after-steps(night) of AG1"]),
+    ],
+)
+def test_required_steps_can_drain_a_node_and_move_a_role(tmp_path, steps, failing):
+    text = example("availability-group-dr.toml").read_text(encoding="utf-8")
+    path, output = windows(tmp_path, text, *steps), tmp_path / "out"
+    report = quorate.check(path, output=output, claims=["survives-steps(night)", ROLE_IN_STEPS])
+    assert [failure.title for failure in failures(report)] == failing
+    assert quorate.recheck(output, against=[path]).exit_code == 0

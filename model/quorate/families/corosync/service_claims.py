@@ -5,14 +5,12 @@ from dataclasses import dataclass
 from itertools import combinations
 from typing import Any
 
-from quorate.checker.family import Loaded
-from quorate.checker.faults import Detail, Step, Steps, steps_in
-from quorate.checker.installed import family_named
+from quorate.checker.faults import Step, Steps, steps_in
 from quorate.families.kit import stored
 from quorate.families.kit.cluster import Cluster, Risk
+from quorate.families.kit.family import ClusterFamily
 from quorate.families.kit.promises import Faults
 from quorate.families.kit.service_outcomes import SimulatedScenario
-from quorate.report.text.what_if import WhatIf
 
 _OF_NODES = {"crash": "crash", "reboot": "shutdown", "planned-stop": "stop", "isolation": "isolate"}
 _QDEVICE_SIDES = (
@@ -28,20 +26,17 @@ class ServiceScenario(SimulatedScenario):
     faults: Faults
 
     @property
-    def _family(self) -> Any:
-        return family_named(self.family)
+    def _cluster(self) -> Cluster:
+        family = self.loaded.family
+        assert isinstance(family, ClusterFamily)
+        return family.cluster_of(self.subject)
 
     def choices(self, earlier: Steps) -> Iterator[Step]:
-        cluster, turn = self._family.cluster_of(self.subject), len(earlier)
+        cluster, turn = self._cluster, len(earlier)
         yield from steps_in(self.faults.steps[turn : turn + 1])
         for kind in self.faults.kinds[turn] if turn < len(self.faults.kinds) else ():
             if not (self.faults.different and earlier and earlier[-1] in _steps_of(cluster, kind)):
                 yield from _steps_of(cluster, kind)
-
-    def answer(self, steps: Steps) -> WhatIf:
-        loaded = Loaded(self._family, self.subject, "")
-        answer: WhatIf = self._family.what_if(loaded, steps, detail=Detail.ESTIMATE)
-        return answer
 
     @property
     def has_given_steps(self) -> bool:
@@ -49,8 +44,9 @@ class ServiceScenario(SimulatedScenario):
 
     @property
     def doubt(self) -> str:
-        has_device = self._family.cluster_of(self.subject).witness
-        return _QDEVICE_SIDES if has_device and ("partition",) in self.faults.kinds else ""
+        return (
+            _QDEVICE_SIDES if self._cluster.witness and ("partition",) in self.faults.kinds else ""
+        )
 
     def to_json(self) -> Mapping[str, Any]:
         return stored.stored(self.family, self)

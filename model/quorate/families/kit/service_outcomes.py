@@ -11,11 +11,13 @@ from typing import Any, ClassVar
 
 from quorate.checker.claim import Acceptance, Claim, Topic
 from quorate.checker.explanation import Outline, OutlineStep, heading, outline_data
-from quorate.checker.faults import Step, Steps
+from quorate.checker.family import Loaded
+from quorate.checker.faults import Detail, Step, Steps
+from quorate.checker.installed import family_named
 from quorate.checker.model import Context
 from quorate.errors import InputError
 from quorate.families.kit.outcome_picture import event_of
-from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
+from quorate.report.text.what_if import Service, Simulator, WhatIf, WhatIfOutcome
 from quorate.system import (
     Action,
     ActionKind,
@@ -53,9 +55,14 @@ class SimulatedScenario:
         """Return the steps that can come next."""
         raise NotImplementedError
 
+    @property
+    def loaded(self) -> Loaded[Any]:
+        return Loaded(family_named(self.family), self.subject, "")
+
     def answer(self, steps: Steps) -> WhatIf:
-        """Ask the family's `what-if`."""
-        raise NotImplementedError
+        loaded = self.loaded
+        assert isinstance(loaded.family, Simulator)
+        return loaded.family.what_if(loaded, steps, detail=Detail.ESTIMATE)
 
     @property
     def has_given_steps(self) -> bool:

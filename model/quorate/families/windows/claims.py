@@ -36,6 +36,7 @@ from quorate.families.windows.recovery.claims import (
     recovery_claims_under,
 )
 from quorate.families.windows.recovery.model import RecoveryScenario
+from quorate.families.windows.required_steps import RoleInSteps, step_claims
 from quorate.families.windows.sequences import sequence_claims, side_conditions
 lazy from quorate.families.windows.groups.assumptions import Crashes
 lazy from quorate.families.windows.groups.claims import (
@@ -62,6 +63,7 @@ def claims_about(
         *claims_about_sites(cluster, original, by_default=requirements.times(Fault.SITE) > 0),
         *role_claims(cluster, requirements, about),
         *sequence_claims(cluster, requirements, acceptances, about, original),
+        *step_claims(cluster, requirements, acceptances),
         *claims_about_copies(cluster, requirements, about),
         *(after_freeze(cluster) if AFTER_FREEZE in requirements.properties else ()),
     )
@@ -154,6 +156,8 @@ def claims_under(scenario: Scenario) -> Iterator[Claim]:
             )
         case StepsScenario():
             claims = iter([survives_steps(scenario)])
+        case RoleInSteps():
+            claims = iter([scenario.claim()])
         case RecoveryScenario():
             claims = recovery_claims_under(scenario)
         case GroupsScenario(cluster):

@@ -16,6 +16,7 @@ from quorate.families.windows.membership.claims.steps import StepsScenario
 from quorate.families.windows.membership.labels import Halt
 from quorate.families.windows.readers import document, read_document
 from quorate.families.windows.recovery.model import RecoveryScenario
+from quorate.families.windows.required_steps import RoleInSteps
 from quorate.families.windows.stored import with_stored_defaults
 
 
@@ -23,11 +24,15 @@ def encode(
     scenario: membership.MembershipScenario
     | groups.GroupsScenario
     | StepsScenario
+    | RoleInSteps
     | RecoveryScenario,
 ) -> Mapping[str, Any]:
     """What differs from the defaults, under a key that names the model."""
     if isinstance(scenario, RecoveryScenario):
         return _recovery_data(scenario)
+    if isinstance(scenario, RoleInSteps):
+        whole = _cluster(scenario.subject, with_leases=True)
+        return {**encode(scenario.of_quorum), **whole, "role": scenario.service}
     cluster = _without_modes(
         scenario.cluster, with_commits=isinstance(scenario, membership.MembershipScenario)
     )
@@ -62,7 +67,7 @@ def decode(data: Mapping[str, Any]) -> Scenario:
             cluster, str(data["what_if"]["name"]), (*data["what_if"]["steps"],)
         )
         read_steps(scenario.steps, cluster)
-        return scenario
+        return RoleInSteps(cluster, str(data["role"]), scenario) if "role" in data else scenario
     if "recovery" in data:
         return _recovery_of(cluster, data["recovery"])
     if "conditions" in data:

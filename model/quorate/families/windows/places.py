@@ -32,6 +32,7 @@ from quorate.families.windows.membership.role_needs import fatal_sites
 from quorate.families.windows.membership.scenario import MembershipScenario
 from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.readers import Imported, key_path
+from quorate.families.windows.required_steps import RoleInSteps
 
 _OF_NODES = {"can-fail-over", "comes-back-after-crash", "can-be-drained"}
 _OF_SITES = {"can-run-without-site", "data-in-reach", "can-run-after-cut"}
@@ -86,6 +87,8 @@ def _suspects(imported: Imported, claim: Claim) -> Iterator[KeyPath]:
             fatal = fatal_sites(cluster, role, claim.scenario.assumptions)
             rows = (row for row in cluster.storage_of(role) if row.sites in fatal)
             yield from (("storage", cluster.storage.index(row), "sites") for row in rows)
+            yield from _without(cluster, role, cluster.can_run(role))
+        if isinstance(claim.scenario, RoleInSteps):
             yield from _without(cluster, role, cluster.can_run(role))
         if name == "can-be-drained" and needed_for_quorum(cluster):
             yield from _quorum_settings(cluster, name)

@@ -118,7 +118,10 @@ def _after_sequence(*doubted_as: str) -> PropertyType:
 
 _SEQUENCES: PropertyTypes = {
     **_all(
-        "can-run-after-*site* can-run-after-*partition* can-run-after-any-two-faults",
+        """
+        can-run-after-*site* can-run-after-*partition* can-run-after-any-two-faults
+        can-run-after-steps
+        """,
         _after_sequence("comes-back-after-crash", "can-run-without-site", "data-in-reach"),
     ),
     "can-run-after-*": _after_sequence("comes-back-after-crash"),

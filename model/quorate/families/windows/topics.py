@@ -21,8 +21,10 @@ from quorate.families.windows.membership.claims.names import CAN_RUN_AFTER, SURV
 from quorate.families.windows.membership.claims.partial_faults import LINK_QUORUM
 from quorate.families.windows.membership.claims.properties import survives_together
 from quorate.families.windows.membership.claims.roles import faults_of, is_in_manual_site
+from quorate.families.windows.membership.claims.steps import promised_steps
 from quorate.families.windows.names import BY_HAND, in_any_reading
 from quorate.families.windows.readers import Imported
+from quorate.families.windows.required_steps import roles_in
 from quorate.families.windows.sequences import required_sequences
 from quorate.families.windows.unpromised import GROUP_PROMISES
 from quorate.report.text.results import some
@@ -313,11 +315,16 @@ def not_checked(config: Imported) -> Iterator[str]:
         if is_in_manual_site(cluster, group) and not group.promises.is_written("site")
     ]:
         yield f"site and link failures for {some(standbys)}, which can run only in a manual site"
-    for sequence in required_sequences(cluster, requirements):
-        required = {role.name for role in sequence.roles(config.acceptances)}
-        if exempt := [name for name in cluster.group_names if name not in required]:
+    sequences = {
+        faults_of(sequence.of_quorum): sequence.roles(config.acceptances)
+        for sequence in required_sequences(cluster, requirements)
+    }
+    for scenario in promised_steps(cluster, requirements):
+        sequences[f'the steps "{scenario.name}"'] = (*roles_in(scenario, config.acceptances),)
+    for words, required in sequences.items():
+        if exempt := sorted({*cluster.group_names} - {role.name for role in required}):
             whose = agreeing(exempt, "its own requirement is", "their own requirements are")
-            yield f"{faults_of(sequence.of_quorum)} for {some(exempt)}, because {whose} weaker"
+            yield f"{words} for {some(exempt)}, because {whose} weaker"
     promises = (
         ("crash = 0", "failover after a crash"),
         ("failure = false", "recovery from a resource failure"),

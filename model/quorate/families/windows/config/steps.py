@@ -77,13 +77,7 @@ class StepKind(enum.Enum):
 
 
 _OF_LINKS = {StepKind.LOSE_LINK, StepKind.REPAIR_LINK}
-_NOT_IN_PROMISES = {
-    *_OF_LINKS,
-    StepKind.DRAIN,
-    StepKind.RESUME,
-    StepKind.FAIL,
-    StepKind.LOSE_STORAGE,
-}
+_NOT_IN_PROMISES = {*_OF_LINKS, StepKind.FAIL, StepKind.LOSE_STORAGE}
 _MOVES = (*MOVE_KINDS, "switchover")
 _KINDS = {
     **{kind.value: kind for kind in StepKind if kind is not StepKind.SERVICE_RECOVERY},
@@ -224,7 +218,7 @@ def read_steps(
 ) -> tuple[ScriptStep, ...]:
     """Parses the steps, raising `StepError` for the first invalid or impossible one.
 
-    `links` is None for a requirement, which has no steps for links, roles, pauses or reboots.
+    `links` is None for a requirement, which has no steps for links, failures or reboots.
     """
     if len(cluster.nodes) > MOST_NODES_WITH_STEPS:
         raise StepError(
@@ -291,8 +285,6 @@ def _step(
         text, [*dict.fromkeys((*_KINDS, "reboot", *_MOVES))], cluster.node_names[0]
     )
     if word in _MOVES:
-        if links is None:
-            raise UnknownStep("a requirement cannot move a role; remove this step, or use what-if")
         move = _move(word, rest, cluster, before)
         return ScriptStep(text, StepKind.MOVE, (), "", before, move=move)
     kind = _KINDS.get(word)

@@ -73,18 +73,23 @@ def _script(cluster: Cluster, steps: tuple[str, ...]) -> Script:
     return Script(cluster, read_steps(steps, cluster))
 
 
-def survives_promised_steps(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
+def promised_steps(cluster: Cluster, requirements: Requirements) -> Iterator[StepsScenario]:
     """A change of the cluster may take away what a step names. That promise is not asked then."""
     for name, steps in requirements.what_if:
         with suppress(StepError):
-            yield survives_steps(StepsScenario(cluster, name, steps))
+            _script(cluster, steps)
+            yield StepsScenario(cluster, name, steps)
+
+
+def survives_promised_steps(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
+    return map(survives_steps, promised_steps(cluster, requirements))
 
 
 def survives_steps(scenario: StepsScenario) -> Claim:
     cluster, script = scenario.cluster, scenario.model()
-    how = "again after" if _expects_outage(script) else "without interruption through"
+    how = "again after" if expects_outage(script) else "without interruption through"
     cut_off = ", except on isolated nodes" if script.faulty[-1].isolated else ""
-    after = f'after the steps "{scenario.name}" (its roles are not checked)'
+    after = f'after the steps "{scenario.name}"'
     return Claim(
         name=f"{ClaimName.SURVIVES_STEPS.value}({scenario.name})",
         sentence=f"{what_runs(cluster)} {how} these steps, and never as two clusters: "
@@ -106,7 +111,7 @@ def survives_steps(scenario: StepsScenario) -> Claim:
     )
 
 
-def _expects_outage(script: Script) -> bool:
+def expects_outage(script: Script) -> bool:
     """Steps that force quorum, or take down every node before the last, can only promise the
     end."""
     nodes = len(script.cluster.nodes)
@@ -124,7 +129,7 @@ def _survives(script: Script) -> Always:
         Or(Not(at), And(some(state.running & ~state.sets.of(faulty.isolated)), online))
         for at, faulty in script.stages()
     ]
-    promised = reached[-1:] if _expects_outage(script) else reached
+    promised = reached[-1:] if expects_outage(script) else reached
     return Always(ClaimName.SURVIVES_STEPS.value, And(no_split_brain(model).formula, *promised))
 
 
