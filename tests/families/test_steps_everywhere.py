@@ -98,7 +98,7 @@ def test_a_node_in_standby_takes_nothing_over_until_it_resumes():
 @pytest.mark.slow
 def test_a_reboot_shows_the_time_between_and_counts_as_one_step(golden):
     answer = quorate.what_if(THREE, "crash node3", "reboot node1")
-    assert answer.steps == ["crash node3", "reboot node1"]
+    assert answer.to_json()["steps"] == ["crash node3", "reboot node1"]
     assert re.fullmatch(
         r"2\. reboot node1 \(down\)\..* blocked with .* needed\)\.", answer.course[2]
     )
