@@ -16,6 +16,7 @@ from quorate.report.maintenance import Planner
 from quorate.report.text.maintenance import Maintenance
 from tests.cli.running import quorate as run
 from tests.cli.test_guides import fitted
+from tests.families.proxmox import configs
 from tests.families.test_check_and_what_if_agree import GENERATORS
 from tests.sweeping import TIMES, more
 
@@ -127,10 +128,33 @@ def harms(loaded, steps):
     return None if answer.reason else found
 
 
-def assert_agrees(loaded):
+def planned(loaded):
     family, config = loaded.family, loaded.config
-    layout = family.layout(config)
-    plan = Maintenance.of(Planner(loaded, layout, family.procedure(config), Limits()))
+    return Maintenance.of(
+        Planner(loaded, family.layout(config), family.procedure(config), Limits())
+    )
+
+
+def test_a_guest_that_cannot_leave_has_to_be_stopped():
+    config = configs.config(3, configs.vm(101, "a"), configs.prefers(101, strict=True, a=1))
+    plan = planned(Loaded(family_named("proxmox"), config, ""))
+    assert {node.host.name: {*node.cost.stopped} for node in plan.nodes} == {
+        "a": {"vm:101"},
+        "b": set(),
+        "c": set(),
+    }
+    assert plan.exit_code == 1
+
+
+def test_a_guest_outside_ha_has_to_be_migrated_by_hand():
+    config = configs.config(3, configs.vm(101, "a"), configs.vm(102, "a", state=None))
+    plan = planned(Loaded(family_named("proxmox"), config, ""))
+    assert plan.conditions == ["you migrate vm:102, which HA does not manage"]
+    assert "on 1 condition" in plan.verdict
+
+
+def assert_agrees(loaded):
+    layout, plan = loaded.family.layout(loaded.config), planned(loaded)
     faults = [f.step for f in single_faults(layout) if not f.is_partial and f.action != "shut down"]
     assert len(plan.nodes) == len(layout.nodes)
     for node in plan.to_json()["nodes"]:

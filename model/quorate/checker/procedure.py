@@ -28,6 +28,8 @@ class Procedure:
     drain: Mapping[str, Steps] = field(default_factory=dict)
     resume: Mapping[str, Steps] = field(default_factory=dict)
     primaries: Mapping[str, str] = field(default_factory=dict)
+    conditions: Sequence[str] = ()
+    """What the operator has to do besides these steps, as clauses that follow "if"."""
     doubt: str = ""
 
 

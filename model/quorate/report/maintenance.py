@@ -40,6 +40,7 @@ class Effect:
     hosts: Mapping[str, frozenset[str]] = field(default_factory=dict, compare=False)
     conditions: Sequence[str] = field(default=(), compare=False)
     data_doubts: Mapping[str, str] = field(default_factory=dict, compare=False)
+    is_possible: bool = True
 
     @classmethod
     def of(cls, answer: WhatIf) -> Effect:
@@ -110,16 +111,15 @@ class Planner:
     limits: Limits
     now: bool = False
 
-    def effect(self, steps: Steps) -> Effect | None:
-        """Return the effect of the steps, or None if they are impossible."""
+    def effect(self, steps: Steps) -> Effect:
         family = self.loaded.family
         assert isinstance(family, Simulator)
         try:
             answer = family.what_if(self.loaded, steps, now=self.now, detail=Detail.OUTCOMES)
-        except InputError:
+        except InputError as error:
             if not steps:
                 raise
-            return None
+            return Effect(doubts={"": error.reason}, is_possible=False)
         return Effect.of(answer.with_doubts(now=self.now))
 
     def nodes_out(self, start: Effect) -> Iterator[NodeOut]:
@@ -135,29 +135,31 @@ class Planner:
         effects = self._effects(questions)
         for host in hosts_of(self.layout):
             out, back = plans[host.name]
-            if (while_out := effects[out]) is None:
-                continue
+            while_out = effects[out]
+            if self.now and not while_out.is_possible:
+                continue  # The node is down already.
             exposures = {
                 fault: effect
                 for fault in further
                 if (effect := _exposure(effects[fault,], while_out, effects[*out, fault]))
             }
-            cost = _cost([*filter(None, map(effects.get, _stages(out, back)))]).beyond(start)
+            # A shutdown can wait for a service that cannot move, until an operator stops it.
+            held = {name for name, nodes in while_out.hosts.items() if nodes & host.names}
+            stages = [effects[steps] for steps in _stages(out, () if held else back)]
+            cost = _cost([*stages, Effect(frozenset(held))]).beyond(start)
             leaving = (name for name, nodes in start.hosts.items() if nodes & host.names)
-            moves = [name for name in leaving if while_out.hosts.get(name)]
+            moves = [name for name in leaving if while_out.hosts.get(name) and name not in held]
             yield NodeOut(host, out, back, moves, cost, exposures)
 
     def _plan(self, name: str) -> tuple[Steps, Steps]:
         """Return the steps that take a node out, and those that bring it back."""
         drain, resume = self.procedure.drain.get(name, ()), self.procedure.resume.get(name, ())
-        if self.now and drain and self.effect(drain) is None:
+        if self.now and drain and not self.effect(drain).is_possible:
             drain = resume = ()  # The node is drained already, or down.
         return (*drain, Step.of("shutdown", [name])), (Step.of("start", [name]), *resume)
 
-    def _effects(self, questions: Sequence[Steps]) -> dict[Steps, Effect | None]:
-        effects: dict[Steps, Effect | None] = dict.fromkeys(
-            questions, Effect(doubts={"": _OUT_OF_TIME})
-        )
+    def _effects(self, questions: Sequence[Steps]) -> dict[Steps, Effect]:
+        effects = dict.fromkeys(questions, Effect(doubts={"": _OUT_OF_TIME}))
         limits, seconds = self.limits, _TIMEOUTS * self.limits.seconds
         answers = map_unordered(partial(_timed, self), questions, limits.processes, limits.seconds)
         for index, answer in answers:
@@ -171,7 +173,7 @@ class Planner:
         return effects
 
 
-def _timed(planner: Planner, steps: Steps) -> tuple[Effect | None, float]:
+def _timed(planner: Planner, steps: Steps) -> tuple[Effect, float]:
     start = process_time()
     return planner.effect(steps), process_time() - start
 
@@ -181,9 +183,9 @@ def _stages(out: Steps, back: Steps) -> list[Steps]:
     return [*filter(None, (out[:-1], out, out + back))]
 
 
-def _exposure(alone: Effect | None, while_out: Effect, both: Effect | None) -> Effect | None:
+def _exposure(alone: Effect, while_out: Effect, both: Effect) -> Effect | None:
     """Return the further harm of a fault that the cluster survives `alone`, if there is any."""
-    if not (alone and both) or "" in alone.stopped:
+    if not (alone.is_possible and both.is_possible) or "" in alone.stopped:
         return None
     known = alone.data_doubts.keys() | while_out.data_doubts.keys()
     doubts = {name: why for name, why in both.data_doubts.items() if name not in known}

@@ -189,13 +189,15 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
             waits.append(CatchUp("all placement groups are active+clean", "ceph status"))
         if config.replications:
             waits.append(CatchUp("every replication job has run again", "pvesr status"))
-        commands = ["ha-manager crm-command node-maintenance enable <node>"]
-        if outside := [written(g.id) for g in config.guests if g.state in {None, "ignored"}]:
-            names = enumerated(abridged(outside, LISTED))
-            commands.append(f"pvenode migrateall <target>, because HA does not manage {names}")
+        outside = [written(g.id) for g in config.guests if g.state in {None, "ignored"}]
+        by_hand = f"you migrate {enumerated(abridged(outside, LISTED))}, which HA does not manage"
         active = [name for name in config.cluster.names if name not in config.maintenance]
         return Procedure(
-            waits, commands, on_each("standby", active), on_each("end-standby", active)
+            waits,
+            ["ha-manager crm-command node-maintenance enable <node>"],
+            on_each("standby", active),
+            on_each("end-standby", active),
+            conditions=[by_hand] if outside else (),
         )
 
     def tolerance(self, config: Config, interruption: Interruption) -> Tolerance:

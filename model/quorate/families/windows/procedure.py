@@ -7,6 +7,10 @@ from quorate.checker.procedure import CatchUp, Procedure, on_each
 from quorate.families.windows.config import Cluster
 from quorate.text import written
 
+_FAILOVER = (
+    "ALTER AVAILABILITY GROUP <group> FAILOVER on a synchronous secondary, if the node has the "
+    "primary replica"
+)
 _REJOIN = CatchUp("the node is Up, after Resume-ClusterNode", "Get-ClusterNode")
 _REPAIR = CatchUp(
     "no storage job is running and every volume is Healthy", "Get-StorageJob; Get-VirtualDisk"
@@ -30,7 +34,7 @@ def procedure(cluster: Cluster) -> Procedure:
     }
     commands = ["Suspend-ClusterNode -Name <node> -Drain -Wait"]
     if groups:
-        commands.insert(0, "ALTER AVAILABILITY GROUP <group> FAILOVER, on a synchronous secondary")
+        commands.insert(0, _FAILOVER)
     drain: dict[str, Steps] = {
         name: (*_manual_failovers(cluster, name), Step.of("standby", [name])) for name in names
     }

@@ -15,7 +15,16 @@ from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED
 from quorate.report.maintenance import Effect, NodeOut, Planner
 from quorate.report.text.notes import brief_caveat, warnings
 from quorate.report.text.table import flowing, labelled
-from quorate.text import LISTED, abridged, agreeing, capital, enumerated, escaped, written
+from quorate.text import (
+    LISTED,
+    abridged,
+    agreeing,
+    capital,
+    enumerated,
+    escaped,
+    number_of,
+    written,
+)
 
 _REQUIRED_AS = {
     "crash": "crash",
@@ -61,7 +70,6 @@ class Maintenance:
     def of(cls, planner: Planner) -> Maintenance:
         loaded, procedure = planner.loaded, planner.procedure
         start = planner.effect(())
-        assert start
         nodes = sorted(
             planner.nodes_out(start), key=lambda node: len({*node.moves} & {*procedure.primaries})
         )
@@ -81,7 +89,8 @@ class Maintenance:
 
     @property
     def conditions(self) -> list[str]:
-        return [*dict.fromkeys(text for node in self.nodes for text in node.cost.conditions)]
+        assumed = (text for node in self.nodes for text in node.cost.conditions)
+        return [*dict.fromkeys((*self.procedure.conditions, *assumed))]
 
     @property
     def requirement(self) -> str | None:
@@ -151,6 +160,8 @@ class Maintenance:
         if self.reason:
             return escaped(f"It is unknown whether each node can be taken out: {self.reason}.")
         opening = "Any one node can be taken out without stopping a service or losing data"
+        if self.conditions:
+            opening += f", on {number_of(len(self.conditions), 'condition')}"
         if any(node.exposures for node in self.nodes):
             return f"{opening}, unless something else fails meanwhile."
         return f"{opening}."
@@ -160,11 +171,11 @@ class Maintenance:
         yield from (("drain", command) for command in self.procedure.commands)
         for until, command in self.procedure.waits:
             yield "wait", f"Before the next node, wait until {until}: {command}"
-        yield "" if self.procedure.waits else "wait", _ASSUMED
+        yield "note", _ASSUMED
         yield "order", self.order
         if self.requirement:
-            text = "To make quorate check reject the outages, add this under [survives]"
-            yield "require", f"{text}: {self.requirement}"
+            yield "require", "To make quorate check reject the outages, add this under [survives]:"
+            yield "", self.requirement
         yield from (("only if", text) for text in self.conditions)
 
     def lines(self, *, verbose: bool = False) -> Iterator[str]:
@@ -174,7 +185,9 @@ class Maintenance:
             yield from ("", flowing(f"Taking out {row.nodes}"), flowing(labelled("cost", row.cost)))
             yield from (flowing(labelled("exposed", text)) for text in row.exposures)
         yield ""
-        yield from (flowing(labelled(label, text)) for label, text in self.advice())
+        for label, text in self.advice():
+            # A setting stays on one line, so that it can be pasted.
+            yield flowing(labelled(label, text)) if label else labelled(label, text)
         yield from warnings(self.loaded)
         for node in self.nodes if verbose else ():
             yield flowing(labelled("steps", quoted(node.steps + node.return_steps)))
