@@ -1,6 +1,7 @@
 """`quorate maintenance`, compared with the `what-if` of the same steps."""
 
 import json
+from html import unescape
 from pathlib import Path
 from random import Random
 
@@ -18,6 +19,7 @@ from tests.cli.running import quorate as run
 from tests.cli.test_guides import fitted
 from tests.families.proxmox import configs
 from tests.families.test_check_and_what_if_agree import GENERATORS
+from tests.report.html.mapped import reviewed
 from tests.sweeping import TIMES, more
 
 ROOT = Path(__file__).parents[2]
@@ -194,3 +196,13 @@ def test_the_manual_shows_what_the_command_prints(example, rewrite):
         page.write_text(printed, encoding="utf-8")
     else:
         assert printed == shown
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["availability-group", "pacemaker-drbd", "etcd-three-zones"])
+def test_the_review_has_the_same_table(example, name):
+    plan = quorate.maintenance(example(name))
+    _, page = reviewed(name)
+    _, section = unescape(page).split('<h2 id="maintenance">')
+    sentences = [text for row in plan.rows for text in (row.nodes, row.cost, *row.exposures)]
+    assert all(text in section for text in [*sentences, plan.requirement, plan.order])
