@@ -146,6 +146,21 @@ def test_a_guest_that_cannot_leave_has_to_be_stopped():
         "c": set(),
     }
     assert plan.exit_code == 1
+    assert "crash b" in exposures(plan)["a"]
+
+
+@pytest.mark.parametrize("hindrance", [{"tied_by": ("hostpci0",)}, {"held_by": ("usb0",)}])
+def test_a_guest_outside_ha_stops_if_it_cannot_migrate(hindrance):
+    config = configs.config(3, configs.vm(101, "a"), configs.vm(102, "b", state=None, **hindrance))
+    plan = planned(Loaded(family_named("proxmox"), config, ""))
+    assert [node["stops"] for node in plan.to_json()["nodes"]] == [[], ["vm:102"], []]
+    assert (plan.exit_code, plan.conditions) == (1, [])
+
+
+def test_a_lost_pool_is_not_called_a_stopped_cluster(example):
+    first, *_ = quorate.maintenance(example("campus-cluster")).to_json()["nodes"]
+    [split] = [fault for fault in first["further_faults"] if fault["fault"] == "split Rack 1"]
+    assert (split["stops_cluster"], split["stops"]) == (False, ["the storage pool"])
 
 
 def test_a_guest_outside_ha_has_to_be_migrated_by_hand():

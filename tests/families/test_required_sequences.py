@@ -13,6 +13,7 @@ from quorate.checker.family import Loaded
 from quorate.checker.faults import steps_in
 from quorate.checker.installed import family_named
 from quorate.checker.selection import Selection
+from tests.cli.running import quorate as command
 from tests.families.proxmox import configs
 from tests.families.test_check_and_what_if_agree import proxmox
 from tests.sweeping import TIMES, more
@@ -21,6 +22,7 @@ CASES = Path(__file__).parents[1] / "testdata" / "maintenance"
 FIVE = CASES / "five.crm"
 ROLE_IN_STEPS = "can-run-after-steps(night)"
 REBOOT_THEN_CRASH = 'in_order = [{ faults = ["reboot", "crash"] }]'
+ACCEPTED = '[[accept]]\nproperty = "comes-back-after-crash"\ngroup = "vip"\nreason = "a test"'
 
 
 def night(*steps):
@@ -64,9 +66,15 @@ def test_a_failure_can_be_replayed_and_a_proof_confirmed(tmp_path):
     assert again.exit_code == 0
 
 
+def test_an_acceptance_that_matches_nothing_hides_no_failure(tmp_path):
+    [failure] = failures(checked(tmp_path, FIVE, f"crash = 2\n{ACCEPTED}"))
+    assert failure.title == "comes-back-after-crash(2) of vip"
+
+
 def test_a_resource_that_need_not_survive_one_crash_is_skipped(tmp_path):
-    entry = '[[accept]]\nproperty = "comes-back-after-crash"\ngroup = "vip"\nreason = "a test"'
-    report = checked(tmp_path, FIVE, f"crash = 2\n{entry}")
+    pinned = tmp_path / "pinned.crm"
+    pinned.write_bytes(FIVE.read_bytes() + b"location only2 vip -inf: w2\n")
+    report = checked(tmp_path, pinned, f"crash = 2\n{ACCEPTED}")
     assert report.exit_code == 0
     assert "vip after the required sequences" in str(report.clusters[0].report.skipped)
 
@@ -222,3 +230,25 @@ def test_required_steps_can_drain_a_node_and_move_a_role(tmp_path, steps, failin
     report = quorate.check(path, output=output, claims=["survives-steps(night)", ROLE_IN_STEPS])
     assert [failure.title for failure in failures(report)] == failing
     assert quorate.recheck(output, against=[path]).exit_code == 0
+
+
+def test_a_reboot_under_the_default_policy_needs_a_drain():
+    config = with_order(configs.config(5, configs.vm(101, "a")), "reboot", "crash")
+    claims = {claim.name: claim for claim in family_named("proxmox").claims(config)}
+    assert config.shutdown_policy == "conditional"
+    assert claims["comes-back-after-reboot-then-crash"].unconfirmed == (
+        "you drain a node before you reboot it",
+    )
+
+
+def test_a_shutdown_that_waits_for_a_guest_is_not_survived():
+    config = configs.config(3, configs.vm(101, "a"), configs.prefers(101, strict=True, a=1))
+    config = with_order(config, "crash", what_if=(("night", ("standby a", "shutdown a")),))
+    assert verdicts(config, "comes-back-after-steps(night)") == {"vm:101": "refuted"}
+
+
+def test_lost_writes_stay_lost_after_a_repair(tmp_path):
+    assert command("init", "proxmox-pair", cwd=tmp_path).returncode == 0
+    answer = quorate.what_if(tmp_path / "proxmox-pair", "crash pve1", "start pve1")
+    for outcome in answer.outcomes:
+        assert {data.loss.value for data in outcome.losses.values()} == {"recent-writes"}

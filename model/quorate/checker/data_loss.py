@@ -59,9 +59,9 @@ def in_the_end(after_steps: Sequence[Mapping[str, DataAnswer]]) -> dict[str, Dat
     """Return the answers after the last step. Writes that an earlier failover lost stay lost."""
     answers = dict(after_steps[-1])
     for earlier in after_steps[:-1]:
-        for name in answers.keys() & earlier.keys():
-            if earlier[name].loss is DataLoss.RECENT_WRITES:
-                answers[name] = DataAnswer.worst([answers[name], earlier[name]])
+        for name, answer in earlier.items():
+            if answer.loss is DataLoss.RECENT_WRITES:
+                answers[name] = DataAnswer.worst([answers.get(name, answer), answer])
     return answers
 
 

@@ -49,7 +49,8 @@ class Effect:
         for outcome in answer.outcomes:
             unknown = {s.name: s.why_unknown for s in outcome.services if s.why_unknown}
             doubts |= unknown
-            stopped.update(name for name in outcome.outages if name not in unknown)
+            outages = replace(outcome, has_storage=True).outages
+            stopped.update(name for name in outages if name not in unknown)
             if outcome.running and not outcome.has_storage:
                 stopped.add(POOL)
             for name, data in outcome.losses.items():
@@ -127,7 +128,7 @@ class Planner:
         faults = (f for f in single_faults(self.layout) if f.kind == "link" or not f.is_partial)
         # "split A" and "split B" can have the same sides, but differ in who reaches the witness.
         further = steps_in(dict.fromkeys(f.step for f in faults if f.single.kind != "shutdown"))
-        plans = {host.name: self._plan(host.name) for host in hosts_of(self.layout)}
+        plans = {host.name: self._plan(host) for host in hosts_of(self.layout)}
         # The costs come first, because the time limit may end the questions.
         questions = [steps for out, back in plans.values() for steps in _stages(out, back)]
         questions += ((fault,) for fault in further)
@@ -143,20 +144,24 @@ class Planner:
                 for fault in further
                 if (effect := _exposure(effects[fault,], while_out, effects[*out, fault]))
             }
-            # A shutdown can wait for a service that cannot move, until an operator stops it.
-            held = {name for name, nodes in while_out.hosts.items() if nodes & host.names}
-            stages = [effects[steps] for steps in _stages(out, () if held else back)]
-            cost = _cost([*stages, Effect(frozenset(held))]).beyond(start)
+            left_behind = Effect(frozenset(self.procedure.left_behind.get(host.name, ())))
+            stages = (effects[steps] for steps in _stages(out, back))
+            cost = _cost([*stages, left_behind]).beyond(start)
             leaving = (name for name, nodes in start.hosts.items() if nodes & host.names)
-            moves = [name for name in leaving if while_out.hosts.get(name) and name not in held]
+            moves = [name for name in leaving if while_out.hosts.get(name)]
             yield NodeOut(host, out, back, moves, cost, exposures)
 
-    def _plan(self, name: str) -> tuple[Steps, Steps]:
+    def _plan(self, host: Host) -> tuple[Steps, Steps]:
         """Return the steps that take a node out, and those that bring it back."""
+        name = host.name
         drain, resume = self.procedure.drain.get(name, ()), self.procedure.resume.get(name, ())
         if self.now and drain and not self.effect(drain).is_possible:
             drain = resume = ()  # The node is drained already, or down.
-        return (*drain, Step.of("shutdown", [name])), (Step.of("start", [name]), *resume)
+        out = (*drain, Step.of("shutdown", [name]))
+        if any(nodes & host.names for nodes in self.effect(out).hosts.values()):
+            # The shutdown waits for a service that cannot move, until the node is switched off.
+            out = (*out, Step.of("crash", [name]))
+        return out, (Step.of("start", [name]), *resume)
 
     def _effects(self, questions: Sequence[Steps]) -> dict[Steps, Effect]:
         effects = dict.fromkeys(questions, Effect(doubts={"": _OUT_OF_TIME}))

@@ -11,7 +11,7 @@ pytestmark = pytest.mark.usefixtures("asked_once", "without_fixes")
 PATCH_NIGHT = 'survives.in_order = [{ faults = ["reboot", "crash"] }]'
 SITE_THEN_CRASH = 'survives.in_order = [{ faults = ["site", "crash"] }]'
 AFTER_PATCH_NIGHT = "can-run-after-reboot-then-crash"
-ACCEPTED = 'accept = [{ property = "comes-back-after-crash", group = "Shop", reason = "test"%s }]'
+ACCEPTED = 'accept = [{ property = "comes-back-after-crash", group = "Shop", reason = "test" }]'
 SHOP = """[[groups]]
 name = "Shop"
 replicas = [
@@ -89,8 +89,7 @@ def test_quorum_is_not_enough(tmp_path, requirement, roles, name, mark):
         (PATCH_NIGHT, "survives.site = false", False),
         (SITE_THEN_CRASH, "survives.site = false", True),
         (SITE_THEN_CRASH, "survives.crash = 1", False),
-        (f"{PATCH_NIGHT}\n{ACCEPTED % ''}", "", True),
-        (f"{PATCH_NIGHT}\n{ACCEPTED % ', fault = "crash A"'}", "", False),
+        (f"{PATCH_NIGHT}\n{ACCEPTED}", "", False),
     ],
 )
 def test_a_weaker_requirement_applies_and_is_reported(tmp_path, settings, own, is_left_out):

@@ -46,19 +46,21 @@ from quorate.families.corosync.waits import MembershipChange, keeps_quorum_witho
 from quorate.families.kit import stored
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.kit.fix_places import best_place
-from quorate.families.kit.promises import Promise, promised
-from quorate.families.kit.service_outcomes import exempt, left_out, service_claim
+from quorate.families.kit.promises import Faults, Promise, promised
+from quorate.families.kit.service_outcomes import service_claim
 from quorate.families.kit.supplement import Table
 from quorate.families.kit.takeovers import NO_DATA, answered, takeovers
 from quorate.families.kit.timers import Timer
 from quorate.report.text.notes import NOT_VALIDATED
 from quorate.report.text.reproduction import Reproduction
 from quorate.report.text.what_if import WhatIf
+from quorate.text import LISTED, abridged, enumerated, written
 lazy from quorate.families.corosync.advice import quorum_edits, ride_out_edits, shorter_timers
 lazy from quorate.families.corosync.reproduction.partial import play
 lazy from quorate.families.corosync.reproduction.playback import prepared
 lazy from quorate.families.corosync.what_if.answer import what_if
 
+_RECOVERY = "comes-back-after-crash"
 _MOST_SIMULATED = 8
 _TOO_LARGE = "a check simulates the faults of this large cluster only if an objective needs them"
 _PICTURES = (
@@ -133,12 +135,21 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
     def service_claims(self, config: C, known: Iterable[Claim]) -> Iterator[Claim]:
         """Yield the claims that each service survives each required sequence, unless `known`."""
         services, titles = self.services(config), {claim.title for claim in known}
-        skipped = {*exempt(services, self.acceptances(config))}
+        skipped = self._exempt(config)
         for promise, service in product(self._sequences(config), services):
             name = promise.recovery_name
             if service not in skipped and f"{name} of {service}" not in titles:
                 scenario = self.service_scenario(config, service, promise.faults)
                 yield service_claim(scenario, name, promise.what, self.service_noun)
+
+    def _exempt(self, config: C) -> list[str]:
+        """Return the services that one crash can stop, and for which the user accepts that."""
+        entries = (entry for entry in self.acceptances(config) if entry.claim == _RECOVERY)
+        groups = {entry.group.casefold() for entry in entries if not entry.fault}
+        if not (groups and self._sequences(config)):
+            return []
+        stopped = self.service_scenario(config, "", Faults((("crash",),))).simulated.stops
+        return [name for name in stopped if groups & {"", name.casefold()}]
 
     def _sequences(self, config: C) -> list[Promise]:
         return [promise for promise in promised(self.cluster_of(config)) if promise.recovery_name]
@@ -184,8 +195,9 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
 
     def not_checked(self, config: C) -> Iterable[str]:
         yield from super().not_checked(config)
-        if self._sequences(config):
-            yield from left_out(exempt(self.services(config), self.acceptances(config)))
+        if exempt := self._exempt(config):
+            names = enumerated(abridged([*map(written, exempt)], LISTED))
+            yield f"{names} after the required sequences of faults, because {_RECOVERY} is accepted"
         accepted = {entry.claim for entry in self.cluster_of(config).accepted}
         for claim in self.partial_claims(config):
             if claim.is_generic and claim.name not in accepted:

@@ -4,12 +4,12 @@ The simulation finds every outcome of every sequence. Its results are the transi
 system, which gives the claims their counterexamples, trace lines and certificates.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
 from typing import Any, ClassVar
 
-from quorate.checker.claim import Acceptance, Claim, Topic
+from quorate.checker.claim import Claim, Topic
 from quorate.checker.explanation import Outline, OutlineStep, heading, outline_data
 from quorate.checker.family import Loaded
 from quorate.checker.faults import Detail, Step, Steps
@@ -31,9 +31,8 @@ from quorate.system import (
     Variable,
 )
 from quorate.system.connectives import And, Not, Or
-from quorate.text import LISTED, abridged, enumerated, written
+from quorate.text import written
 
-RECOVERY = "comes-back-after-crash"
 MOST_SEQUENCES = 1200
 _TOO_MANY = (
     f"the faults can happen in more than {MOST_SEQUENCES} ways, so quorate cannot check each "
@@ -77,6 +76,10 @@ class SimulatedScenario:
     def doubt(self) -> str:
         """Why the `choices` may leave out a harmful step, if they do."""
         return ""
+
+    @property
+    def conditions(self) -> tuple[str, ...]:
+        return tuple(self.simulated.conditions)
 
     def sentences(self) -> Iterator[str]:
         yield "the outcomes of the steps are those that quorate what-if simulates"
@@ -260,7 +263,7 @@ def service_claim(scenario: SimulatedScenario, name: str, what: str, noun: str) 
     ending = f"survive {what} if quorum remains"
     return Claim(
         name,
-        f"if one partition keeps quorum, {service} runs after each step of {what}",
+        f"if one partition keeps quorum, {service} runs after {what}, and between the steps",
         f"quorum is of no use if none of the remaining nodes can run the {noun}",
         f"{service} stays down",
         scenario,
@@ -269,21 +272,8 @@ def service_claim(scenario: SimulatedScenario, name: str, what: str, noun: str) 
         about=scenario.service,
         topic=Topic(f"Do all {noun}s {ending}?", f"All {noun}s", ending),
         topic_rank=12,
-        unconfirmed=tuple(simulated.conditions),
+        unconfirmed=scenario.conditions,
         doubt=simulated.doubts.get(scenario.service) or simulated.doubts.get("", scenario.doubt),
         is_milder_than_step=True,
         depth_bound=max(map(len, simulated.sequences), default=1),
     )
-
-
-def exempt(services: Collection[str], acceptances: Iterable[Acceptance]) -> list[str]:
-    """Return the services that need not survive several faults, because they need not one crash."""
-    groups = {a.group.casefold() for a in acceptances if a.claim == RECOVERY and not a.fault}
-    return [name for name in services if groups & {"", name.casefold()}]
-
-
-def left_out(services: Sequence[str]) -> Iterator[str]:
-    """Yield the line for `Family.not_checked` about the services that are `exempt`."""
-    if services:
-        names = enumerated(abridged([*map(written, services)], LISTED))
-        yield f"{names} after the required sequences of faults, because {RECOVERY} is accepted"

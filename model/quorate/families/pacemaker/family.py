@@ -244,7 +244,7 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
             waits.append(CatchUp("each replica is in sync and has a score", "crm_mon -1A"))
         active = [node.name for node in config.nodes if not node.standby]
         return Procedure(
-            [CatchUp("the node is online and no action is pending", "crm_mon -1"), *waits],
+            [CatchUp("the node is out of standby and no action is pending", "crm_mon -1"), *waits],
             ["pcs node standby <node> --wait, or crm -w node standby <node>"],
             on_each("standby", active),
             on_each("end-standby", active),

@@ -224,7 +224,7 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
         until += ", and there is a synchronous standby" if config.is_synchronous else ""
         return Procedure(
             [CatchUp(until, "patronictl list"), *([ETCD_CATCH_UP] if config.dcs == "etcd" else [])],
-            ["patronictl switchover --leader <node>, if it is the primary"],
+            ["patronictl switchover --leader <node> --candidate <standby>, if it is the primary"],
             on_each("standby", (*config.names, *config.machines)),
             primaries={config.name: "the primary"},
             doubt=open_placement(config),

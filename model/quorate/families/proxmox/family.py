@@ -12,7 +12,7 @@ from quorate.checker.faults import Detail, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, Stream
 from quorate.checker.notes import Note
-from quorate.checker.procedure import CatchUp, Procedure, on_each
+from quorate.checker.procedure import Procedure
 from quorate.checker.property_types import type_of
 from quorate.checker.takeovers import Takeover
 from quorate.errors import Place
@@ -36,6 +36,7 @@ from quorate.families.proxmox.interruptions import tolerance
 from quorate.families.proxmox.model import Rules
 from quorate.families.proxmox.note_types import NOTES
 from quorate.families.proxmox.partial import failover_of
+from quorate.families.proxmox.procedure import procedure
 from quorate.families.proxmox.property_types import PROPERTIES
 from quorate.families.proxmox.quotable import QUOTABLE
 from quorate.families.proxmox.readers.export import export_script
@@ -184,21 +185,7 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
         return storage_losses(config)
 
     def procedure(self, config: Config) -> Procedure:
-        waits = [CatchUp("the node is active and no guest is migrating", "ha-manager status")]
-        if config.ceph:
-            waits.append(CatchUp("all placement groups are active+clean", "ceph status"))
-        if config.replications:
-            waits.append(CatchUp("every replication job has run again", "pvesr status"))
-        outside = [written(g.id) for g in config.guests if g.state in {None, "ignored"}]
-        by_hand = f"you migrate {enumerated(abridged(outside, LISTED))}, which HA does not manage"
-        active = [name for name in config.cluster.names if name not in config.maintenance]
-        return Procedure(
-            waits,
-            ["ha-manager crm-command node-maintenance enable <node>"],
-            on_each("standby", active),
-            on_each("end-standby", active),
-            conditions=[by_hand] if outside else (),
-        )
+        return procedure(config)
 
     def tolerance(self, config: Config, interruption: Interruption) -> Tolerance:
         return tolerance(config, interruption)

@@ -189,6 +189,14 @@ class GuestInSteps(ServiceScenario):
     family = "proxmox"
     subject: Config
 
+    @property
+    def conditions(self) -> tuple[str, ...]:
+        """A reboot is followed as a shutdown, which differs from it under one policy (M1)."""
+        has_reboot = any("reboot" in kinds for kinds in self.faults.kinds)
+        if has_reboot and self.subject.shutdown_policy == "conditional":
+            return (*super().conditions, "you drain a node before you reboot it")
+        return super().conditions
+
 
 @lru_cache(maxsize=256)
 def _anonymous(cut: Cut) -> Cut:

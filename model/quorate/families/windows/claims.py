@@ -1,10 +1,10 @@
 """All claims about Windows failover clusters."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from itertools import chain
 
-from quorate.checker.claim import Acceptance, Claim, Expectation
+from quorate.checker.claim import Claim, Expectation
 from quorate.checker.model import Scenario
 from quorate.families.windows.config import Cluster, Fault, Requirements
 from quorate.families.windows.config.requirements import AFTER_FREEZE
@@ -51,32 +51,28 @@ def claims_about(
     requirements: Requirements,
     about: str | None = None,
     original: Cluster | None = None,
-    acceptances: Sequence[Acceptance] = (),
 ) -> tuple[Claim, ...]:
     """Every claim that applies to `cluster`: safety first, and claims about groups last. With
     `about`, only those about the group with this name, or those about no group if it is empty.
     `original` is the cluster that this one is a change of."""
     if about == "":
-        return _of_membership(cluster, requirements, original, acceptances)
+        return _of_membership(cluster, requirements, original)
     of_groups = (
         *claims_about_groups(cluster, about),
         *claims_about_sites(cluster, original, by_default=requirements.times(Fault.SITE) > 0),
         *role_claims(cluster, requirements, about),
-        *sequence_claims(cluster, requirements, acceptances, about, original),
-        *step_claims(cluster, requirements, acceptances),
+        *sequence_claims(cluster, requirements, about, original),
+        *step_claims(cluster, requirements),
         *claims_about_copies(cluster, requirements, about),
         *(after_freeze(cluster) if AFTER_FREEZE in requirements.properties else ()),
     )
     if about is not None:
         return tuple(claim for claim in of_groups if claim.about == about)
-    return (*_of_membership(cluster, requirements, original, acceptances), *of_groups)
+    return (*_of_membership(cluster, requirements, original), *of_groups)
 
 
 def _of_membership(
-    cluster: Cluster,
-    requirements: Requirements,
-    original: Cluster | None,
-    acceptances: Sequence[Acceptance],
+    cluster: Cluster, requirements: Requirements, original: Cluster | None
 ) -> tuple[Claim, ...]:
     """A change may take away what a promise is about, such as the witness. That keeps no promise
     and breaks none."""
@@ -86,7 +82,7 @@ def _of_membership(
     names = {claim.name for claim in usual}
     return (
         *usual,
-        *(c for c in side_conditions(cluster, requirements, acceptances) if c.name not in names),
+        *(c for c in side_conditions(cluster, requirements) if c.name not in names),
         *empty,
         *survives_promised_steps(cluster, requirements),
     )

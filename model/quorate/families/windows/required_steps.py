@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from quorate.checker.claim import Acceptance, Claim
+from quorate.checker.claim import Claim
 from quorate.checker.family import Loaded
 from quorate.checker.faults import Steps, steps_in
 from quorate.families.kit.origin import Origin
@@ -44,19 +44,17 @@ class RoleInSteps(SimulatedScenario):
         return service_claim(self, f"{CAN_RUN_AFTER}steps({name})", f'the steps "{name}"', "role")
 
 
-def roles_in(scenario: StepsScenario, acceptances: Sequence[Acceptance]) -> Sequence[Group]:
+def roles_in(scenario: StepsScenario) -> Sequence[Group]:
     """Return the roles that have no weaker requirement than these steps."""
     cluster, nodes, loses_site = scenario.cluster, 0, False
     for faulty in scenario.model().faulty:
         out = faulty.off | faulty.stopped | faulty.isolated | faulty.frozen | faulty.paused
         nodes = max(nodes, len(out.difference(*map(cluster.nodes_in, faulty.lost_sites))))
         loses_site |= bool(faulty.lost_sites)
-    return roles_to_survive(cluster, acceptances, nodes, loses_site=loses_site)
+    return roles_to_survive(cluster, nodes, loses_site=loses_site)
 
 
-def step_claims(
-    cluster: Cluster, requirements: Requirements, acceptances: Sequence[Acceptance]
-) -> Iterator[Claim]:
+def step_claims(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
     for scenario in promised_steps(cluster, requirements):
-        for role in roles_in(scenario, acceptances):
+        for role in roles_in(scenario):
             yield RoleInSteps(cluster, role.name, scenario).claim()

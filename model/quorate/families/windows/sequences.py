@@ -5,10 +5,10 @@ that node, the group model decides whether it does, or else the answer is UNKNOW
 """
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from quorate.checker.claim import Acceptance, Claim, Expectation
+from quorate.checker.claim import Claim, Expectation
 from quorate.families.windows.config import Cluster, Fault, Group, Requirements
 from quorate.families.windows.config.reach import needs_in_any_partition
 from quorate.families.windows.membership.assumptions import Assumptions
@@ -65,11 +65,12 @@ class RequiredSequence:
         by_site = Counter(node.site for node in self.cluster.nodes if node.name in owners)
         return len(owners) - self.nodes - sum(count for _, count in by_site.most_common(self.sites))
 
-    def roles(self, acceptances: Sequence[Acceptance]) -> tuple[Group, ...]:
+    @property
+    def roles(self) -> tuple[Group, ...]:
         """The roles that must survive the sequence."""
         if self.is_of_single_nodes and not self.nodes:
             return self.cluster.groups
-        return roles_to_survive(self.cluster, acceptances, self.nodes, loses_site=self.sites > 0)
+        return roles_to_survive(self.cluster, self.nodes, loses_site=self.sites > 0)
 
 
 def required_sequences(cluster: Cluster, requirements: Requirements) -> Iterator[RequiredSequence]:
@@ -78,21 +79,14 @@ def required_sequences(cluster: Cluster, requirements: Requirements) -> Iterator
         yield RequiredSequence(claim, cluster, claim.scenario.assumptions)
 
 
-def roles_to_survive(
-    cluster: Cluster, acceptances: Sequence[Acceptance], nodes: int, *, loses_site: bool
-) -> tuple[Group, ...]:
+def roles_to_survive(cluster: Cluster, nodes: int, *, loses_site: bool) -> tuple[Group, ...]:
     """The roles that must survive a sequence of faults, because none has a weaker requirement.
 
     The sequence takes out at most this many `nodes`, not counting those of a lost site.
     """
-    accepted = {
-        entry.group.casefold()
-        for entry in acceptances
-        if entry.claim == "comes-back-after-crash" and entry.fault is None
-    }
 
     def is_exempt(role: Group) -> bool:
-        if not role.crashes_to_survive or accepted & {"", role.name.casefold()}:
+        if not role.crashes_to_survive:
             return True
         if role.promises.is_written("crash") and role.promises.crash < nodes:
             return True
@@ -104,7 +98,6 @@ def roles_to_survive(
 def sequence_claims(
     cluster: Cluster,
     requirements: Requirements,
-    acceptances: Sequence[Acceptance],
     about: str | None = None,
     original: Cluster | None = None,
 ) -> Iterator[Claim]:
@@ -114,7 +107,7 @@ def sequence_claims(
     """
     placed = set[tuple[str, int]]()
     for sequence in required_sequences(cluster, requirements):
-        roles = sequence.roles(acceptances)
+        roles = sequence.roles
         exempt = {*cluster.group_names} - {role.name for role in roles}
         for role in (role for role in roles if about in {None, role.name}):
             has_own_claim = sequence.nodes <= role.crashes_to_survive
@@ -131,11 +124,9 @@ def sequence_claims(
                 yield replace(comes_back, topic=can_run.topic)
 
 
-def side_conditions(
-    cluster: Cluster, requirements: Requirements, acceptances: Sequence[Acceptance]
-) -> Iterator[Claim]:
+def side_conditions(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
     """Yield the claims that decide the conditions of the group model's claims."""
-    claims = sequence_claims(cluster, requirements, acceptances)
+    claims = sequence_claims(cluster, requirements)
     needed = {claim.provided.decided_by for claim in claims if claim.provided}
     for crashes in range(2, len(cluster.nodes)) if needed else ():
         claim = survives_often(cluster, Fault.CRASH, crashes)

@@ -316,11 +316,11 @@ def not_checked(config: Imported) -> Iterator[str]:
     ]:
         yield f"site and link failures for {some(standbys)}, which can run only in a manual site"
     sequences = {
-        faults_of(sequence.of_quorum): sequence.roles(config.acceptances)
+        faults_of(sequence.of_quorum): sequence.roles
         for sequence in required_sequences(cluster, requirements)
     }
     for scenario in promised_steps(cluster, requirements):
-        sequences[f'the steps "{scenario.name}"'] = (*roles_in(scenario, config.acceptances),)
+        sequences[f'the steps "{scenario.name}"'] = (*roles_in(scenario),)
     for words, required in sequences.items():
         if exempt := sorted({*cluster.group_names} - {role.name for role in required}):
             whose = agreeing(exempt, "its own requirement is", "their own requirements are")

@@ -129,7 +129,7 @@ def applicable_claims(
     """The claims that apply to a cluster. With `about`, only the claims about the group with this
     name, or those about no group if it is empty. For a change of an `original`, also the claims
     that the change makes needless."""
-    usual = claims_about(config.cluster, config.requirements, about, original, config.acceptances)
+    usual = claims_about(config.cluster, config.requirements, about, original)
     if any(note.id == "default-dependencies" for note in config.notes):
         # The dependency may be missing only from the export, so the finding is not certain.
         usual = tuple(

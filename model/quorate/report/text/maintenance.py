@@ -19,7 +19,6 @@ from quorate.text import (
     LISTED,
     abridged,
     agreeing,
-    capital,
     enumerated,
     escaped,
     number_of,
@@ -41,7 +40,10 @@ _VIOLATIONS = {
 }
 _MOST_FAULTS = 12
 _ASSUMED = "The model assumes that copies catch up at once, so it cannot tell you when to go on."
-_NOT_TRIED = "Partial faults, failure domains and the loss of storage are not tried."
+_SCOPE = (
+    "A service that moves may have to restart. Partial faults, failure domains and the loss of "
+    "storage are not tried."
+)
 
 
 @dataclass(frozen=True)
@@ -126,13 +128,13 @@ class Maintenance:
 
     def _cost(self, nodes: Sequence[NodeOut]) -> str:
         cost, moves = nodes[0].cost, [*dict.fromkeys(name for node in nodes for name in node.moves)]
-        harm = capital(_in_words(cost) or "nothing stops, and no data is lost")
+        harm = _in_words(cost) or "nothing stays down, and no data is lost"
         if not moves:
-            return f"No service moves. {harm}."
+            return f"No service moves; {harm}."
         labels = (self.procedure.primaries.get(name, written(name)) for name in moves)
         is_certain = not nodes[1:] and all(len(self.start.hosts[name]) == 1 for name in moves)
         where = "" if is_certain else f", if {agreeing(moves, 'it is', 'they are')} on the node"
-        return f"The drain moves {enumerated(abridged([*labels], LISTED))}{where}. {harm}."
+        return f"The drain moves {enumerated(abridged([*labels], LISTED))}{where}; {harm}."
 
     @property
     def order(self) -> str:
@@ -159,7 +161,7 @@ class Maintenance:
             return f"Taking out {names} can stop a service or lose data."
         if self.reason:
             return escaped(f"It is unknown whether each node can be taken out: {self.reason}.")
-        opening = "Any one node can be taken out without stopping a service or losing data"
+        opening = "Any one node can be taken out without leaving a service down or losing data"
         if self.conditions:
             opening += f", on {number_of(len(self.conditions), 'condition')}"
         if any(node.exposures for node in self.nodes):
@@ -172,7 +174,8 @@ class Maintenance:
         for until, command in self.procedure.waits:
             yield "wait", f"Before the next node, wait until {until}: {command}"
         yield "note", _ASSUMED
-        yield "order", self.order
+        if not self.start.doubts:
+            yield "order", self.order
         if self.requirement:
             yield "require", "To make quorate check reject the outages, add this under [survives]:"
             yield "", self.requirement
@@ -191,7 +194,7 @@ class Maintenance:
         yield from warnings(self.loaded)
         for node in self.nodes if verbose else ():
             yield flowing(labelled("steps", quoted(node.steps + node.return_steps)))
-        yield _NOT_TRIED
+        yield flowing(_SCOPE)
         if family.caveat and (verbose or brief_caveat(family.caveat)):
             yield flowing(family.caveat)
         yield flowing(f"{Mark.of_exit_code(self.exit_code).name}: {self.verdict}")
@@ -247,7 +250,8 @@ def _in_words(effect: Effect) -> str:
         if losers := [name for name in effect.losses if effect.losses[name] is loss]:
             whose = "" if "" in losers else f" of {_names(losers)}"
             clauses.append(f"{what}{whose} can be lost")
-    clauses += (_VIOLATIONS[kind] for kind in sorted(effect.violations))
+    repeated = {"lost-write"} if effect.losses else set()
+    clauses += (_VIOLATIONS[kind] for kind in sorted(effect.violations - repeated))
     if effect.doubts and "" not in effect.stopped:
         why = escaped(next(iter(effect.doubts.values())))
         clauses.append(f"the effect on {_names(effect.doubts)} is unknown ({why})")

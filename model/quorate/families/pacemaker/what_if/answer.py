@@ -132,7 +132,16 @@ def _with_takeover(config: Config, course: Course, outcome: WhatIfOutcome) -> Wh
         for step, stage in zip(course.steps, course.stages[1:], strict=True)
     ]
     changes = [*membership_changes(config.corosync, settled)]
-    if not (changes and (change := changes[-1])):
+    if not changes:
+        return outcome
+    losses = [
+        losses_of(config, one, before.standby)
+        if one and one.kind and not outcome.violations
+        else {}
+        for one, before in zip(changes, course.stages[:-1], strict=True)
+    ]
+    outcome = replace(outcome, losses=in_the_end(losses))
+    if not (change := changes[-1]):
         return outcome
     services = outcome.services
     if any(one and one.kind in {"lose-site", "split", "lose-link"} for one in changes):
@@ -140,13 +149,7 @@ def _with_takeover(config: Config, course: Course, outcome: WhatIfOutcome) -> Wh
         services = [replace(s, must_recover=False) if s.name in standbys else s for s in services]
     is_stuck = outcome.outages and not any(service.nodes for service in services)
     wait = Wait() if is_stuck else takeover_wait(config, change)
-    losses = [
-        losses_of(config, one, before.standby)
-        if one and one.kind and not outcome.violations
-        else {}
-        for one, before in zip(changes, course.stages[:-1], strict=True)
-    ]
-    return replace(outcome, services=services, wait=wait, losses=in_the_end(losses))
+    return replace(outcome, services=services, wait=wait)
 
 
 def _reasons(config: Config) -> Iterator[str]:

@@ -123,19 +123,21 @@ def _with_takeover(
         for step, stage in zip(course.steps, course.stages[1:], strict=True)
     ]
     changes = [*membership_changes(config.cluster, settled)]
-    if not (changes and (change := changes[-1])):
+    if not any(changes):
         return outcome
     hosts = [_hosts(config, stage, detail) for stage in course.stages[:-1]]
-    recovers_guest = any(
-        service.runs is not False and hosts[-1][service.name] & change.lost
-        for service in outcome.services
-    )
-    wait = takeover_wait(config, change, recovers_guest=recovers_guest)
     losses = [
         losses_of(config, one, before) if one and one.kind else {}
         for one, before in zip(changes, hosts, strict=True)
     ]
-    return replace(outcome, wait=wait, losses=in_the_end(losses))
+    outcome = replace(outcome, losses=in_the_end(losses))
+    if not (change := changes[-1]):
+        return outcome
+    recovers_guest = any(
+        service.runs is not False and hosts[-1][service.name] & change.lost
+        for service in outcome.services
+    )
+    return replace(outcome, wait=takeover_wait(config, change, recovers_guest=recovers_guest))
 
 
 def _hosts(config: Config, stage: Stage, detail: Detail) -> dict[str, Nodes]:
@@ -199,7 +201,7 @@ def _outcome(
             if guest.state == "started":
                 services.append(Service(guest.id, (), text, None, doubt=unknown[guest.id]))
         elif guest.state == "started":
-            services.append(service := _service(simulator, last, guest.id))
+            services.append(service := _service(simulator, course, guest.id))
             (fine if service.runs else troubled)[service.text].append(guest.id)
         elif guest.state in {None, "ignored"} and guest.node in course.restarted:
             text = f"outside HA: stopped with {listed(cluster, [guest.node])}, and not recovered"
@@ -271,11 +273,11 @@ def _violations(config: Config, course: Course) -> Iterator[Violation]:
         yield Violation("dual-activity", text, sorted(old | new))
 
 
-def _service(simulator: Simulator, stage: Stage, guest: str) -> Service:
+def _service(simulator: Simulator, course: Course, guest: str) -> Service:
     """Describe where the guest may run, and why it may be down."""
     config, (number, member) = simulator.config, simulator.guests[guest]
     instance, nodes, troubles = simulator.parts[number].instance, set(), dict[str, None]()
-    twice = set()
+    stage, twice = course.stages[-1], set()
     for state in stage.states[number]:
         frozen = {node for node in state["runs"][member] if node.name in stage.situation.frozen}
         runs = state["runs"][member] - frozen
@@ -291,6 +293,8 @@ def _service(simulator: Simulator, stage: Stage, guest: str) -> Service:
             nodes |= runs
             if min(runs).name in stage.situation.stalled:
                 troubles["hangs on the stalled disk, which HA does not notice"] = None
+            elif min(runs).name in course.waiting:
+                troubles["has to be stopped, so that the shutdown can finish"] = None
         else:
             troubles[why_down(config, instance, awake, member, guest)] = None
     texts = [f"runs on {listed(config.cluster, nodes, 'or')}"] if nodes else []

@@ -69,6 +69,10 @@ class _Kind:
     def one(self) -> str:
         return f"1 {self.once}{self.caveat}"
 
+    @property
+    def with_article(self) -> str:
+        return f"{'an' if self.once[0] in 'aeiou' else 'a'} {self.once}"
+
 
 KINDS: Mapping[Fault, _Kind] = {
     Fault.CRASH: _Kind("node crash", "node crashes, one after another", ActionLabel.CRASH),
@@ -320,7 +324,7 @@ def survives_often(cluster: Cluster, fault: Fault, times: int) -> Claim:
     may_be_cut_off = fault is Fault.ISOLATION and may_go_on_cut_off(cluster)
     besides = ", and not only on a node that is cut off" if may_be_cut_off else ""
     counted = kind.one if times == 1 else f"{times} {kind.often}"
-    asked = f"a {kind.once}" if times == 1 else counted
+    asked = kind.with_article if times == 1 else counted
     return replace(
         _survives(cluster, [fault] * times),
         name=f"{SURVIVES}{fault.value}({times})",
@@ -388,7 +392,7 @@ def _survives_in_order(
         first_fault=any_fault(faults[0].value),
         sentence=f"{_survives_words(cluster)} {', then '.join(kind.one for kind in kinds)}"
         + _not_promised(cluster, faults),
-        topic=_question(cluster, faults, ", then ".join(f"a {kind.once}" for kind in kinds)),
+        topic=_question(cluster, faults, ", then ".join(kind.with_article for kind in kinds)),
         path=_path(*settling(cluster, order)),
         refused=sometimes_refused if Fault.PLANNED_STOP in faults else None,
         why_never=why_refused if Fault.PLANNED_STOP in faults else None,
