@@ -12,6 +12,7 @@ from quorate.checker.cross_check import _bug, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.deciding.batch import decide_batch
 from quorate.checker.deciding.solve import solve
+from quorate.checker.faults import steps_in
 from quorate.checker.installed import families
 from quorate.checker.objectives import takeovers_of
 from quorate.checker.progress import Progress
@@ -99,7 +100,7 @@ def test_an_accepted_fault_does_not_excuse_another(tmp_path):
 @pytest.fixture
 def wrong_estimate(monkeypatch):
     def certain_takeover(_family, _config, takeover, _node):
-        return replace(takeover, outages=("",) if takeover.kind == "crash" else ())
+        return replace(takeover, outages=("",) if takeover.fault.kind == "crash" else ())
 
     monkeypatch.setattr(Corosync, "certain_takeover", certain_takeover)
 
@@ -125,10 +126,10 @@ def test_the_advice_and_the_audit_are_unknown(tmp_path):
 def wrong_what_if(monkeypatch):
     what_if = Corosync.what_if
 
-    def stopping(family, loaded, steps, *, now):
-        answer = what_if(family, loaded, steps, now=now)
+    def stopping(family, loaded, steps, **options):
+        answer = what_if(family, loaded, steps, **options)
         outcomes = [replace(outcome, running=()) for outcome in answer.outcomes]
-        return replace(answer, outcomes=outcomes) if steps == ["crash node2"] else answer
+        return replace(answer, outcomes=outcomes) if steps == steps_in(["crash node2"]) else answer
 
     monkeypatch.setattr(Corosync, "what_if", stopping)
 

@@ -46,7 +46,7 @@ def unpaired(loaded):
         # Such a claim is vacuous or has a doubt, and `what-if` refuses its step.
         if fault.kind == "lose-site" and not layout.sites:
             continue
-        further = _faults_of_kind(layout, fault.kind).values()
+        further = _faults_of_kind(layout, fault.kind)
         if not any(map(fault.includes, (*faults, *further))):
             yield claim.name
 

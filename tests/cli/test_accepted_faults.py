@@ -9,7 +9,7 @@ import quorate
 from benchmarks.databases import written
 from quorate.checker.results import TRACE, Mark, result_schema
 from quorate.checker.trace_lines import Families, Replayed
-from quorate.errors import UNDECIDED, InputError
+from quorate.errors import InputError
 from quorate.report.html.audit import lines
 from tests.families.corosync import clusters
 from tests.families.deployment.test_ansible import AUTOBASE, KUBESPRAY
@@ -203,11 +203,7 @@ def test_accepting_one_of_two_voters_does_not_hide_the_other(tmp_path, kind, nam
         return quorate.check(tmp_path, claims=[name], limits=LIMITS).reports[0]
 
     faults = [f"{step} {node}" for node in nodes.split()]
-    if step == "reboot" and kind != "corosync":
-        # The database models have no reboots, and no entry may turn that into a pass.
-        assert check("".join(entry(fault, name) for fault in faults)).exit_code == UNDECIDED
-    else:
-        assert_each_fault_needs_its_entry(check, name, faults)
+    assert_each_fault_needs_its_entry(check, name, faults)
 
 
 @pytest.mark.slow

@@ -66,7 +66,7 @@ def test_the_user_chooses_among_several_settings_files(folder):
 
 @pytest.mark.slow
 def test_every_command_states_a_condition(folder):
-    (folder / "settings.toml").write_text("[survives]\ncrash = 2\n")
+    (folder / "settings.toml").write_text('[[sites]]\nname = "A"\n[survives]\ncrash = 2\n')
     assert quorate("check", folder).returncode == 3
     (folder / "lab.with.toml").write_text('[[accept]]\nnote = "unused-supplement"\nreason = "a"\n')
     verdicts = {result.title: result.verdict for result in api.check(folder).results}

@@ -7,7 +7,6 @@ import jsonschema
 import pytest
 
 import quorate as api
-from quorate.checker.faults import steps_in
 from quorate.report.formats.schema import results_schema
 from tests.cli.running import quorate
 from tests.families.windows.what_if.clusters import cluster_file, running
@@ -142,9 +141,9 @@ def export(states, weights, **cluster):
 )
 def test_now_starts_from_the_nodes_and_votes_in_the_export(saved, steps, expected):
     path = saved(export("Up Down Paused", [1, 0, 0]), "export.json")
-    assert [
-        outcome.running for outcome in api.what_if(path, steps_in(steps), now=True).outcomes
-    ] == [expected]
+    assert [outcome.running for outcome in api.what_if(path, steps, now=True).outcomes] == [
+        expected
+    ]
 
 
 def test_now_refuses_a_state_without_quorum(saved):

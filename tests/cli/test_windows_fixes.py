@@ -29,7 +29,8 @@ def test_an_export_passes_once_powershell_adds_a_witness(tmp_path):
 
 def test_the_failing_example_passes_after_the_edits_in_the_guide(tmp_path):
     guide = (DOCS / "guides/windows.md").read_text(encoding="utf-8")
-    *_, witness, dependency = re.findall(r"(?s)```toml\n(.*?)```", guide)
+    blocks = re.findall(r"(?s)```toml\n(.*?)```", guide)
+    *_, witness, dependency = (block for block in blocks if "in_order" not in block)
     quorate("init", "sql-no-witness", cwd=tmp_path)
     file = tmp_path / "sql-no-witness.toml"
     text = file.read_text(encoding="utf-8").replace('[quorum]\nmode = "node-majority"\n', witness)

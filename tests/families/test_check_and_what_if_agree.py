@@ -119,7 +119,7 @@ NEED_MORE_STEPS = {"no-split-brain", "no-dual-activity", "no-lost-write"}
 
 def violates(result, steps, outcome):
     name, _, service = result.title.partition(" of ")
-    target = steps[0].split()[-1]
+    target = steps[0].text.split()[-1]
     if name in {*NEED_MORE_STEPS, AFTER_FREEZE}:
         kind = name.removeprefix("no-").removesuffix("-after-freeze")
         return kind in {violation.kind for violation in outcome.violations}

@@ -171,8 +171,8 @@ def test_the_takeovers_cover_every_placement(folder, tmp_path, name, domain, out
     (settings := tmp_path / "with.toml").write_text("[survives]\nsite = 1\n")
     path = folder(swapped(files, "kubernetes.io/hostname", domain))
     answers = takeovers(quorate.load(path, supplement=settings))
-    assert {takeover.kind for takeover in answers} == {"crash", "isolate", "lose-site"}
-    assert {takeover.kind for takeover in answers if takeover.outages} == outages
+    assert {takeover.fault.kind for takeover in answers} == {"crash", "isolate", "lose-site"}
+    assert {takeover.fault.kind for takeover in answers if takeover.outages} == outages
 
 
 @pytest.mark.parametrize(

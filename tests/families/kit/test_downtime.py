@@ -51,9 +51,10 @@ def test_an_unknown_outcome_is_not_downtime(settings, monkeypatch):
     family = type(quorate.load(THREE).family)
     answer = family.what_if
 
-    def what_if(self, loaded, steps, *, now):
-        found = answer(self, loaded, steps, now=now)
-        return replace(found, reason="not modelled") if steps == ["the loss of node1"] else found
+    def what_if(self, loaded, steps, **options):
+        found = answer(self, loaded, steps, **options)
+        is_chosen = [step.text for step in steps] == ["the loss of node1"]
+        return replace(found, reason="not modelled") if is_chosen else found
 
     monkeypatch.setattr(family, "what_if", what_if)
     figures = quorate.availability(THREE, supplement=settings("availability.nodes = 90"))

@@ -104,7 +104,7 @@ def test_sites_risks_steps_and_acceptances_of_a_supplement_are_asked():
         "survives-risk(Digger)": q.Outcome.AS_EXPECTED,
         "survives-risk(Rack)": q.Outcome.ACCEPTED,
         "survives-planned-stop-then-crash": q.Outcome.NOT_AS_EXPECTED,
-        "survives-reboot": q.Outcome.UNDECIDED,
+        "survives-reboot": q.Outcome.AS_EXPECTED,
         "survives-steps(patch)": q.Outcome.AS_EXPECTED,
         "survives-steps(apart)": q.Outcome.NOT_AS_EXPECTED,
     }

@@ -93,12 +93,15 @@ def test_a_standby_needs_a_service_outside_the_manual_site(tmp_path, commands, i
 
 @pytest.mark.parametrize(
     ("banned", "times", "mark"),
-    [("abc", 1, "fail"), ("ab", 1, "pass"), ("abc", 2, "fail"), ("ab", 2, "unknown")],
+    [("abc", 1, "fail"), ("ab", 1, "pass"), ("abc", 2, "fail"), ("ab", 2, "pass")],
 )
 def test_a_required_partition_must_leave_a_node_for_the_resource(tmp_path, banned, times, mark):
     paths = files(tmp_path, banned, f"survives.partition = {times}", topology="")
     [result] = checked(paths, PARTITION)
     assert result.mark.value == mark
+    if times > 1:
+        [repeated] = checked(paths, f"{PARTITION}({times})")
+        assert repeated.mark.value == mark
     if mark == "fail":
         assert result.run.outline.conclusion[0].startswith('After "partition a,b,c d,e", db can')
 

@@ -49,7 +49,7 @@ def pairs(loaded):
     groups = tuple(replace(group, preferred_owners=()) for group in cluster.groups)
     config = replace(loaded.config, cluster=replace(cluster, groups=groups))
     for counted in WINDOWS.takeovers(loaded, required_only=False):
-        if counted.kind != "risk":
+        if counted.fault.kind != "risk":
             answer = WINDOWS.what_if(
                 replace(loaded, config=config), steps_in([counted.step]), detail=Detail.OUTCOMES
             )

@@ -36,5 +36,5 @@ def is_among(
     if is_survival and survival_names(cluster, faults).intersection(names):
         return True
     touched = {kind for kind in MODELLED_FAULTS if f"survives-{kind}" in names}
-    kinds = {kind for turn in faults.kinds for kind in turn}
+    kinds = {kind for turn in faults.spec_kinds for kind in turn}
     return bool(touched and (faults.steps or kinds & {*touched, "site", "risk"}))

@@ -21,6 +21,7 @@ def actions_for(cluster: Cluster, kinds: Sequence[Sequence[str]]) -> Sequence[Fa
     signatures = {
         "crash": ("crash", machine),
         "planned-stop": ("shut_down", machine),
+        "reboot": ("shut_down", machine),
         "isolation": ("isolate", machine),
         "partition": ("split", "side"),
         "site": ("lose_site", "site"),

@@ -39,6 +39,7 @@ _SEVERAL: Mapping[Fault, str] = {
     "witness": "{times} losses of the {witness}",
     "site": "the loss of {times} sites",
 }
+_ORDERLY = {"reboot": "planned-stop"}
 
 LINK_REMEDY = (
     "Add a second link, or make sure that a site that can run the service keeps quorum without it."
@@ -67,6 +68,11 @@ class Faults:
     @property
     def sequence(self) -> Steps:
         return self.given or steps_in(self.steps)
+
+    @property
+    def spec_kinds(self) -> list[list[str]]:
+        """The `kinds` for the kit's specs, which have one orderly stop that nothing refuses."""
+        return [[_ORDERLY.get(kind, kind) for kind in turn] for turn in self.kinds]
 
     @property
     def are_any(self) -> bool:

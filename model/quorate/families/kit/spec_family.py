@@ -68,7 +68,6 @@ OPEN_DOMAIN = "the files do not show which pods the scheduler places in this fai
 _DELAYED = "these steps can cause an outage, depending on their timing; quorate what-if shows how"
 _NO_PARTIAL_SPEC = "quorate does not model partial faults for this configuration"
 _OF_MACHINES = ("freeze", "stall-disk", "cut")
-_ORDERLY = {"reboot": "planned-stop"}
 _LAST = 100
 """The rank that places a check after all survival requirements."""
 
@@ -328,9 +327,7 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
         )
 
     def _survives(self, config: C, promise: Promise) -> Claim:
-        # The specs have one kind of orderly stop, which nothing refuses.
-        kinds = (tuple(_ORDERLY.get(kind, kind) for kind in turn) for turn in promise.faults.kinds)
-        faults = replace(promise.faults, kinds=tuple(kinds))
+        faults = promise.faults
         starts_with_crash = faults.kinds[:1] == (("crash",),)
         return self.claim(
             config,
@@ -372,7 +369,7 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
             return "the pods can share machines in too many ways to check this fault"
         if is_partial or counted_kind(faults):
             return None
-        for kind in (kind for kinds in faults.kinds for kind in kinds):
+        for kind in (kind for kinds in faults.spec_kinds for kind in kinds):
             if kind not in MODELLED_FAULTS and faults != DRAINS:
                 return f'the fault "{kind}" is not modelled for {self.name}'
         return promises.why_vacuous(config, faults) or promises.why_unmodelled(config, faults.risk)
@@ -542,7 +539,7 @@ class ClusterScenario(SpecScenario, Restrictable):
         if partial:
             yield from partial_wording.assumptions(partial, has_steps=not kinds)
             yield from self._family.partial_assumptions(self.subject, partial)
-        stops = {"planned-stop", ROLLING_RESTART}
+        stops = {"planned-stop", "reboot", ROLLING_RESTART}
         has_stop = self.faults == DRAINS or any(stops.intersection(turn) for turn in kinds)
         if has_stop or any(step.kind in {"shutdown", "stop"} for step in steps):
             yield "a node that is shut down stops as if it had crashed"

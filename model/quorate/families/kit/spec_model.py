@@ -61,7 +61,7 @@ def problem_of(
     outages = cluster.outages(faults.risk)
     allowed = {
         (turn, kind)
-        for turn, kinds in enumerate(faults.kinds)
+        for turn, kinds in enumerate(faults.spec_kinds)
         for kind in kinds
         if kind in MODELLED_FAULTS and (outages or cluster.in_any_zone or kind != "site")
     }
