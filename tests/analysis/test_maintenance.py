@@ -105,7 +105,7 @@ def test_a_recommended_design_passes_and_says_what_to_wait_for(example, name, co
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "name", ["corosync-qdevice", "pacemaker-drbd", "proxmox-pair", "patroni-synchronous"]
+    "name", ["pacemaker-drbd", "patroni-synchronous", *more(["corosync-qdevice", "proxmox-pair"])]
 )
 def test_check_rejects_the_exposures_with_the_suggested_requirement(example, tmp_path, name):
     path, settings = example(name), tmp_path / "night.toml"
@@ -214,7 +214,9 @@ def test_the_manual_shows_what_the_command_prints(example, rewrite):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["availability-group", "pacemaker-drbd", "etcd-three-zones"])
+@pytest.mark.parametrize(
+    "name", ["pacemaker-drbd", *more(["availability-group", "etcd-three-zones"])]
+)
 def test_the_review_has_the_same_table(example, name):
     plan = quorate.maintenance(example(name))
     _, page = reviewed(name)

@@ -16,7 +16,7 @@ from quorate.report.html.replays import FixResult, Replay
 from quorate.report.html.review import MAP_SECONDS, page as page_of
 from tests.report.html.mapped import EXAMPLES, WITNESS_IN_EAST, reviewed, what_if
 from tests.report.html.test_page_in_a_browser import browser, click_without_moving
-from tests.sweeping import one_in
+from tests.sweeping import more, one_in
 
 __all__ = ["browser"]
 
@@ -326,7 +326,9 @@ def test_each_counterexample_in_the_menu_names_its_faults(opened):
     assert page.evaluate("document.documentElement.scrollWidth") <= 390
 
 
-@pytest.mark.parametrize("name", ["stretched-cluster", "patroni-same-site", "etcd-three-zones"])
+@pytest.mark.parametrize(
+    "name", ["stretched-cluster", "etcd-three-zones", *more(["patroni-same-site"])]
+)
 def test_a_fault_that_cannot_follow_is_not_offered_and_leaves_the_drawing(opened, name):
     page, stored = opened(name), reviewed(name)[0].review.map.as_it_is.answers
     refused = [faults for faults, answer in stored.items() if isinstance(answer, str)]

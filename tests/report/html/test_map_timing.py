@@ -11,12 +11,19 @@ from quorate.families.windows.availability.figures import Figures
 from quorate.families.windows.review.matrix import TIMING
 from quorate.families.windows.review.survival import survival
 from tests.report.html.mapped import reviewed
+from tests.sweeping import more
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 FOLDER = Path(quorate.__file__).parent / "families/windows/examples"
-EXAMPLES = sorted(path.stem for path in FOLDER.glob("*.toml"))
+EXAMPLES = {path.stem for path in FOLDER.glob("*.toml")}
+REVIEWED_ANYWAY = {"availability-group", "sql-no-witness", "stretched-cluster"}
 WARNING = re.compile(r"The cluster (stops|can stop) if the second fault happens before")
+
+
+def among(names):
+    """A review takes long, so CI tries only those that other tests have cached."""
+    return [*sorted(names & REVIEWED_ANYWAY), *more(sorted(names - REVIEWED_ANYWAY))]
 
 
 def shown_pairs(cluster_map, number=0):
@@ -67,7 +74,7 @@ def assert_agrees(cluster_map, number, config):
         assert not (is_warned and answer["mark"] == "pass")
 
 
-@pytest.mark.parametrize("name", EXAMPLES)
+@pytest.mark.parametrize("name", among(EXAMPLES))
 def test_the_map_says_of_each_pair_what_the_table_says(name):
     done, _ = reviewed(name)
     assert_agrees(done.review.map, 0, done.checked.loaded.config)
@@ -82,7 +89,7 @@ def test_the_fixed_cluster_is_compared_with_its_own_table():
     assert ("lose-site East", "lose-witness") in warned
 
 
-@pytest.mark.parametrize("name", sorted({*EXAMPLES} - {"hyper-v", "sql-no-witness"}))
+@pytest.mark.parametrize("name", among(EXAMPLES - {"hyper-v", "sql-no-witness"}))
 def test_no_cut_set_of_two_faults_looks_harmless(name):
     """The two examples that are left out have no such cut set."""
     done, _ = reviewed(name)
