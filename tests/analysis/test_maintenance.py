@@ -68,6 +68,38 @@ def test_a_node_that_a_resource_needs_cannot_be_taken_out(tmp_path):
     assert {name: stops for name, stops in stopped.items() if stops} == {"w1": ["vip"]}
 
 
+SHARE = 'quorum.mode = "node-and-file-share-majority"\nwitness = { name = "Share"%s }\n'
+MAJORITY = 'quorum.mode = "node-majority"\n'
+PINNED = 'groups = [{ name = "G", resources = [{ name = "app", possible_owners = ["A"] }] }]'
+APART = """failover.enforced_anti_affinity = true
+groups = [
+    { name = "S1", resources = ["s1"], anti_affinity = ["SQL"] },
+    { name = "S2", resources = ["s2"], anti_affinity = ["SQL"] },
+]
+"""
+
+
+@pytest.mark.parametrize(
+    ("nodes", "settings", "needed", "exposed"),
+    [
+        ("ABCDE", SHARE % "", "", ""),
+        ("ABC", MAJORITY, "", "ABC"),
+        ("AB", SHARE % "", "", "AB"),
+        ("AB", SHARE % ', on_node = "B"', "B", "A"),
+        ("AB", f'version = "2008"\n{MAJORITY}', "AB", ""),
+        ("A", MAJORITY, "A", ""),
+        ("ABCDE", SHARE % "" + PINNED, "A", ""),
+        ("AB", SHARE % "" + APART, "AB", "AB"),
+    ],
+)
+def test_the_windows_nodes_that_are_needed_or_exposed(tmp_path, nodes, settings, needed, exposed):
+    path = tmp_path / "cluster.toml"
+    path.write_text(f"nodes = {[*nodes]}\n{settings}", encoding="utf-8")
+    plan = quorate.maintenance(path)
+    assert {node.host.name for node in plan.nodes if node.cost.has_harm} == {*needed}
+    assert {node for node, faults in exposures(plan).items() if faults} == {*exposed}
+
+
 def test_an_unmodelled_setting_leaves_the_answer_unknown(tmp_path):
     text = (CASES / "five.crm").read_text(encoding="utf-8") + "property maintenance-mode=true\n"
     (tmp_path / "paused.crm").write_text(text, encoding="utf-8")

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from quorate import review
+from quorate.report.html.review import MAP_SECONDS
 from tests.cli.running import quorate
 from tests.families.databases.inputs import FIRST_FIX
 
@@ -57,12 +58,14 @@ def reviewed(folder, text):
     return " ".join(re.sub("<[^>]*>", "", done.page.read_text(encoding="utf-8")).split())
 
 
-def test_what_one_answer_finds_wrong_no_other_calls_fine(tmp_path):
+def test_what_one_answer_finds_wrong_no_other_calls_fine(tmp_path, monkeypatch):
+    monkeypatch.setattr("quorate.report.html.review.MAP_SECONDS", MAP_SECONDS)
     answers = reviewed(tmp_path, TWO_SITES)
     header = answers.partition("Click a component")[0]
     assert "[survives-site(1)" in header
     assert "Same cause: no-lost-write" in header
-    assert "Not safely, because DB may lose data." in answers
+    assert "Taking out A or B can stop a service or lose data." in answers
+    assert "can be patched" not in answers
 
 
 @pytest.mark.usefixtures("without_fixes")

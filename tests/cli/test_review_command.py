@@ -120,7 +120,6 @@ def test_the_command_prints_the_report_of_check(reviewed):
 
 def test_the_page_answers_further_questions(reviewed):
     text = "".join(reviewed[2].words)
-    assert "Can each node be taken out for patching? Yes" in text
     assert "How many faults does it take to stop the cluster? Two faults." in text
     assert "Missing from this page" not in text
 

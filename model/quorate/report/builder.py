@@ -242,13 +242,14 @@ class ReportBuilder:
                 statement = f"{self._whose(result)}{result.title}: {result.sentence}."
                 yield escaped(statement) + _also(proofs.folded_into(result))
             return
+        refuted = {r.claim.name for r in self.results if r.counterexample is not None}
         for question in self._questions:
             faults = {r.claim.fault for r in question.results if r.accepted and r.claim.fault}
             others = [r for r in question.results if not (r.accepted and r.claim.fault)]
             if others and Mark.worst(others) is Mark.PASS and not any(map(self._is_void, others)):
                 topic = others[0].claim.topic
                 exception = escaped(f", except for {quoted(sorted(faults))}") if faults else ""
-                if losing_data(self.results, others[0].claim.data_loss_claims):
+                if not refuted.isdisjoint(others[0].claim.data_loss_claims):
                     continue  # The statement would read as a promise that the step is safe.
                 if isinstance(topic, Topic):
                     yield escaped(f"{topic.opening} {topic.ending}") + f"{exception}."
@@ -462,12 +463,6 @@ def _covered(same: Sequence[Result]) -> str:
     broad = (result for result in same if not result.claim.fault)
     more = "" if all(result.lists_all_faults for result in broad) else "at least "
     return escaped(f" The entry has no fault key, and currently covers {more}{quoted(faults)}.")
-
-
-def losing_data(results: Sequence[Result], names: frozenset[str]) -> list[str]:
-    """Return the services for which one of the named claims about data loss is refuted."""
-    refuted = (result.claim for result in results if result.counterexample is not None)
-    return [*dict.fromkeys(claim.about for claim in refuted if claim.name in names)]
 
 
 def _narrowest(result: Result) -> Claim:

@@ -160,12 +160,6 @@ _RULES = (
 _GENERIC = UNNOTICED.union(_FORCED.split(), _RULES.split())
 
 
-def patching_question(claims: Iterable[Claim]) -> str:
-    """Return the wording of the patching check for the cluster that these claims describe."""
-    asked = (claim.topic for claim in claims if claim.topic_rank == _RANKS[PATCHING])
-    return escaped(next(filter(None, asked), PATCHING))
-
-
 def with_topics(cluster: Cluster, claims: Iterable[Claim]) -> tuple[Claim, ...]:
     """Assign each claim to a check, worded to cover only what its claims verify."""
     every = [(claim, _topic(claim)) for claim in claims]

@@ -1,10 +1,9 @@
 """The questions that a family answers in a review, in addition to the findings of `check`."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from quorate.checker.results import Mark, Outcome, Result
-from quorate.report.builder import Question
 
 
 @dataclass(frozen=True)
@@ -19,8 +18,8 @@ class Link:
 class Answer:
     """The answer to one question, as a `verdict` of a few words and one short `sentence`.
 
-    The page folds the sentences in `more`. `results` are those that the answer reports. An answer
-    `is_note` if it calls for no action although the news is not good.
+    The page folds the sentences in `more`. An answer `is_note` if it calls for no action although
+    the news is not good.
     """
 
     question: str
@@ -29,7 +28,6 @@ class Answer:
     sentence: str
     link: Link | None
     more: tuple[str, ...] = ()
-    results: tuple[Result, ...] = ()
     is_note: bool = False
 
     @property
@@ -38,16 +36,6 @@ class Answer:
         if self.outcome is Outcome.AS_EXPECTED:
             return Mark.PASS
         return Mark.NOTE if self.is_note else Mark.WARNING
-
-    def contradicts(self, checks: Sequence[Question]) -> bool:
-        """Whether `check` has bad news about the same question that this answer leaves out."""
-        reported = {result.query for result in self.results if self.mark is Mark.WARNING}
-        return any(
-            result.mark is not Mark.PASS and result.query not in reported
-            for check in checks
-            if check.text == self.question
-            for result in check.results
-        )
 
 
 Anchor = Callable[[Result], str | None]

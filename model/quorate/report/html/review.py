@@ -22,7 +22,6 @@ from quorate.checker.results import Mark, Outcome, Result, Run
 from quorate.checker.takeovers import Takeover
 from quorate.drawing.dot import Cutout
 from quorate.errors import Place
-from quorate.report.builder import questions
 from quorate.report.faults import Faults, answers_to, present_state
 from quorate.report.files.renderer import Render
 from quorate.report.findings import Finding, Report
@@ -207,12 +206,7 @@ class ReviewBuilder:
     def review(self) -> Review:
         """The contents of the page, without the parts that fail."""
         checked, made = self.checked, self.parts.made
-        answers = [
-            answer
-            for what, make in self.answers().items()
-            for answer in self.parts.listed(what, make)
-            if not answer.contradicts(questions(checked.results))
-        ]
+        answers = [*self.parts.listed(what, make) for what, make in self.answers().items()]
         review = Review(
             source=checked.loaded.source,
             report=self.checked.report,

@@ -17,7 +17,6 @@ from quorate.families.windows.review.answers import (
 )
 from quorate.families.windows.review.matrix import Matrix, MatrixCell, MatrixRow, PairCell
 from quorate.report.builder import questions
-from quorate.report.html.answers import Answer
 from tests.handmade import WrittenRun, result
 
 ON, STOPS, MAY, UNKNOWN = Impact.RUNS_ON, Impact.STOPS, Impact.MAY_STOP, Impact.UNKNOWN
@@ -74,15 +73,6 @@ def test_two_owners_for_seconds_are_a_note_that_names_the_roles(golden):
     [answer] = of_two_owners([_result(name, Outcome.OPEN) for name in roles], lambda _: "run-1")
     assert (answer.verdict, answer.mark) == ("For seconds", Mark.NOTE)
     golden(answer.sentence)
-
-
-@pytest.mark.parametrize(
-    "outcome", [Outcome.AS_EXPECTED, Outcome.NOT_AS_EXPECTED, Outcome.UNDECIDED]
-)
-def test_a_detailed_answer_must_not_omit_the_bad_news_of_check(outcome):
-    detailed = Answer("Patch?", "Easily", Outcome.AS_EXPECTED, "It is easy.", None)
-    checks = questions([_result("A", outcome, topic="Patch?")])
-    assert detailed.contradicts(checks) == (outcome is not Outcome.AS_EXPECTED)
 
 
 @pytest.mark.parametrize("other", ["auto_start = false", "survives = { failure = false }"])

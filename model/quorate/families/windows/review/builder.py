@@ -35,7 +35,6 @@ from quorate.families.windows.review.configuration import (
 )
 from quorate.families.windows.review.layout import states_of
 from quorate.families.windows.review.matrix import Matrix
-from quorate.families.windows.review.patching import patching
 from quorate.families.windows.review.placements import Placement, placements
 from quorate.families.windows.review.recovery import DataSection
 from quorate.families.windows.review.survival import Survival, survival
@@ -63,9 +62,6 @@ class WindowsReview(ReviewBuilder):
         results = self.results
         return {
             "what stops the cluster": partial(of_faults, self._matrix, self._sites_not_checked),
-            "whether a node can be patched": lambda: (
-                [patching(self._survival.analysis, results)] if self._survival else []
-            ),
             "whether a role can have two owners": partial(of_two_owners, results, self.anchor),
             "the roles that no property covers": partial(of_uncovered_roles, self.imported.cluster),
             "whether a failure domain stops the cluster": lambda: (
