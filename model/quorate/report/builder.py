@@ -16,12 +16,7 @@ from quorate.checker.faults import quoted
 from quorate.checker.note_types import InConfig
 from quorate.checker.notes import Note, NoteKind, worst_first
 from quorate.checker.objectives import Estimate
-from quorate.checker.property_types import (
-    Promised,
-    PropertyTypes,
-    is_about_writes,
-    promise_of,
-)
+from quorate.checker.property_types import Promised, PropertyTypes, is_about_writes, promise_of
 from quorate.checker.qualifiers import Qualifier
 from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code

@@ -5,7 +5,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import combinations
-from time import process_time
 from typing import Any, Literal
 
 from quorate.checker.family import Loaded
@@ -15,7 +14,7 @@ from quorate.errors import InputError
 from quorate.report.text.what_if import Simulator, WhatIf, WhatIfOutcome
 from quorate.report.topology import connections, hosts_of
 from quorate.text import written
-from quorate.workers.pool import NoResult, map_unordered
+from quorate.workers.pool import NoResult, map_unordered, map_within
 
 LOSES_PATH = "an isolated node also loses its path to the {}"
 
@@ -202,23 +201,14 @@ def answers_to(
     loaded: Loaded[Any], asked: Sequence[Faults], processes: int, cpu_seconds: float
 ) -> dict[Faults, WhatIf | str]:
     """Returns the answers that are found within `cpu_seconds`, in the order of `asked`."""
-    found: dict[int, WhatIf | str] = {}
-    for index, result in map_unordered(partial(_timed, loaded), asked, processes, MOST_SECONDS):
-        if isinstance(result, NoResult):
-            found[index] = WhatIf(loaded, (), reason=result.reason)
-            used = min(result.seconds, MOST_SECONDS)
-        else:
-            answer, used = result
-            found[index] = answer if isinstance(answer, str) else replace(answer, loaded=loaded)
-        cpu_seconds -= used
-        if cpu_seconds < 0:
-            break
-    return {asked[index]: found[index] for index in sorted(found)}
+    found = map_within(partial(_asked, loaded), asked, processes, MOST_SECONDS, cpu_seconds)
+    return {faults: _whole(loaded, answer) for faults, answer in found.items()}
 
 
-def _timed(loaded: Loaded[Any], faults: Faults) -> tuple[WhatIf | str, float]:
-    start = process_time()
-    return _asked(loaded, faults), process_time() - start
+def _whole(loaded: Loaded[Any], answer: WhatIf | str | NoResult) -> WhatIf | str:
+    if isinstance(answer, NoResult):
+        return WhatIf(loaded, (), reason=answer.reason)
+    return answer if isinstance(answer, str) else replace(answer, loaded=loaded)
 
 
 def _asked(loaded: Loaded[Any], faults: Faults, *, now: bool = False) -> WhatIf | str:

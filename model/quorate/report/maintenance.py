@@ -2,8 +2,6 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
-from time import process_time
 from typing import Any
 
 from quorate.checker.data_loss import DataLoss
@@ -17,12 +15,12 @@ from quorate.errors import InputError
 from quorate.report.faults import single_faults
 from quorate.report.text.what_if import Simulator, WhatIf
 from quorate.report.topology import Host, hosts_of
-from quorate.workers.pool import NoResult, map_unordered
+from quorate.workers.pool import NoResult, map_within
 
 POOL = "the storage pool"
 _TIMEOUTS = 5
 """All questions together may use this many times the CPU time that is allowed for one."""
-_OUT_OF_TIME = f"the time limit was reached; {MORE_TIME}"
+_OUT_OF_TIME = NoResult(f"the time limit was reached; {MORE_TIME}")
 
 
 @dataclass(frozen=True)
@@ -164,23 +162,12 @@ class Planner:
         return out, (Step.of("start", [name]), *resume)
 
     def _effects(self, questions: Sequence[Steps]) -> dict[Steps, Effect]:
-        effects = dict.fromkeys(questions, Effect(doubts={"": _OUT_OF_TIME}))
-        limits, seconds = self.limits, _TIMEOUTS * self.limits.seconds
-        answers = map_unordered(partial(_timed, self), questions, limits.processes, limits.seconds)
-        for index, answer in answers:
-            if isinstance(answer, NoResult):
-                effects[questions[index]], used = Effect(doubts={"": answer.reason}), answer.seconds
-            else:
-                effects[questions[index]], used = answer
-            seconds -= used
-            if seconds < 0:
-                break
-        return effects
-
-
-def _timed(planner: Planner, steps: Steps) -> tuple[Effect, float]:
-    start = process_time()
-    return planner.effect(steps), process_time() - start
+        processes, seconds = self.limits.processes, self.limits.seconds
+        found = map_within(self.effect, questions, processes, seconds, _TIMEOUTS * seconds)
+        return {
+            steps: Effect(doubts={"": effect.reason}) if isinstance(effect, NoResult) else effect
+            for steps, effect in (dict.fromkeys(questions, _OUT_OF_TIME) | found).items()
+        }
 
 
 def _stages(out: Steps, back: Steps) -> list[Steps]:

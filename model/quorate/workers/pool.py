@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import cached_property, partial
 from math import inf
 from multiprocessing.process import BaseProcess
-from time import monotonic
+from time import monotonic, process_time
 from typing import Any, Self
 
 from quorate.errors import FatalInputError
@@ -331,6 +331,28 @@ def map_unordered[Task, Message](
                 if index in unfinished:
                     unfinished.remove(index)
                     yield index, result
+
+
+def map_within[Task, Message](
+    function: Callable[[Task], Message],
+    tasks: Sequence[Task],
+    processes: int,
+    seconds: float,
+    total_seconds: float,
+) -> dict[Task, Message | NoResult]:
+    """The results of the tasks that end before all have used this CPU time, in the given order."""
+    results: dict[int, Message | NoResult] = {}
+    for index, timed in map_unordered(partial(_timed, function), tasks, processes, seconds):
+        results[index], used = (timed, timed.seconds) if isinstance(timed, NoResult) else timed
+        total_seconds -= min(used, seconds)
+        if total_seconds < 0:
+            break
+    return {tasks[index]: results[index] for index in sorted(results)}
+
+
+def _timed[Task, Message](function: Callable[[Task], Message], task: Task) -> tuple[Message, float]:
+    start = process_time()
+    return function(task), process_time() - start
 
 
 def _caller[Task, Message](

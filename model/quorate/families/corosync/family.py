@@ -21,9 +21,7 @@ from quorate.checker.layout import Layout, PlacedNode
 from quorate.checker.model import Scenario, Subject
 from quorate.checker.notes import Note
 from quorate.checker.procedure import CatchUp, Procedure
-from quorate.checker.property_types import (
-    fault_kind,
-)
+from quorate.checker.property_types import fault_kind
 from quorate.checker.takeovers import Takeover
 from quorate.checker.trace_lines import Replayed
 from quorate.errors import Place

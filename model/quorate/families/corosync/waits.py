@@ -1,8 +1,7 @@
 """How long corosync waits before it forms a membership without a lost node."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import NamedTuple
 
 from quorate.checker.waits import Part, Wait
 from quorate.families.corosync.config import Cluster
@@ -42,23 +41,19 @@ class MembershipChange:
         return self.kind in _PLANNED
 
 
-class Settled(NamedTuple):
-    """A `step`, with the `situation` and the `rings` that go on once the cluster has reacted."""
-
-    step: TakenStep
-    situation: Situation
-    rings: Sequence[Collection[str]]
+type Settled = tuple[Situation, Sequence[Collection[str]]]
+"""The situation once the cluster has reacted to a step, and the rings that go on."""
 
 
 def membership_changes(
-    cluster: Cluster, course: Sequence[Settled]
+    cluster: Cluster, steps: Sequence[TakenStep], ends: Iterable[Settled]
 ) -> Iterator[MembershipChange | None]:
     """Yield the change that each step makes, or None for a repair.
 
     Neither a split brain nor a cluster that runs only on an isolated node is a takeover.
     """
     members = every = frozenset(cluster.names)
-    for index, (step, situation, rings) in enumerate(course):
+    for index, (step, (situation, rings)) in enumerate(zip(steps, ends, strict=True)):
         reachable = situation.running - situation.isolated - situation.frozen
         before, members = members, frozenset[str]().union(*rings) or reachable
         if step.kind in REPAIR_KINDS or rings[1:] or (rings and reachable.isdisjoint(members)):
@@ -67,7 +62,7 @@ def membership_changes(
         kind = step.kind if step.kind in _PLANNED | _SUDDEN and not situation.cuts else ""
         if kind and step.given.hit_by("lose-site"):
             kind = "lose-site"
-        lost, crashed = before - members, crashed_by(earlier.step for earlier in course[:index])
+        lost, crashed = before - members, crashed_by(steps[:index])
         yield MembershipChange(kind, lost, bool(lost & reachable), every - before, crashed)
 
 

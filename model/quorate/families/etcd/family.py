@@ -6,8 +6,8 @@ from typing import Any
 
 from quorate.checker.claim import Claim
 from quorate.checker.data_loss import DataAnswer
-from quorate.checker.family import Edit, Loaded
-from quorate.checker.faults import Detail, Steps
+from quorate.checker.family import Edit
+from quorate.checker.faults import Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.notes import Note
 from quorate.checker.procedure import Procedure
@@ -39,7 +39,6 @@ from quorate.families.kit.promises import Faults
 from quorate.families.kit.runs import Cell
 from quorate.families.kit.spec import Node
 from quorate.families.kit.timers import Timer
-from quorate.report.text.what_if import WhatIf
 from quorate.text import number_of
 lazy from quorate.families.etcd import advice
 lazy from quorate.families.etcd.advice import member_edits, ride_out_edits
@@ -100,17 +99,8 @@ class Etcd(EtcdFiles, DatabaseFamily[EtcdCluster]):
         if method == "survives" and are_several and "cut" in partial_kinds(config, faults):
             yield claims.RECENT_LOG
 
-    def _from_healthy(
-        self,
-        loaded: Loaded[EtcdCluster],
-        steps: Steps,
-        *,
-        now: bool = False,
-        detail: Detail = Detail.FULL,
-    ) -> WhatIf:
-        if reason := claims.election_doubt(loaded.config, steps):
-            return WhatIf(loaded, steps, reason=reason)
-        return super()._from_healthy(loaded, steps, now=now, detail=detail)
+    def _why_unsimulated(self, config: EtcdCluster, steps: Steps) -> str | None:
+        return claims.election_doubt(config, steps) or super()._why_unsimulated(config, steps)
 
     def procedure(self, config: EtcdCluster) -> Procedure:
         """A leader that is stopped hands over by itself (T4), so no drain is needed."""

@@ -445,13 +445,21 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
         """Yield the reasons why a write may be lost in a way that the spec does not show."""
         return (s.reason for s in config.unmodelled if s.only_spoils and NO_LOST_WRITE in s.claims)
 
+    def _why_unsimulated(self, config: C, steps: Steps) -> str | None:
+        """Return why the spec cannot tell what these steps do, if it cannot."""
+        return next((s.told() for s in config.unmodelled if not s.only_spoils), None)
+
+    def _with_own_assumptions(self, config: C, answer: WhatIf) -> WhatIf:
+        """Adapt the assumptions of the proofs to the steps of an answer."""
+        return answer
+
     def _from_healthy(
         self, loaded: Loaded[C], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
     ) -> WhatIf:
         config = loaded.config
         read_steps(steps, config)
-        if reasons := [s.told() for s in config.unmodelled if not s.only_spoils]:
-            return WhatIf(loaded, steps, reason=reasons[0])
+        if reason := self._why_unsimulated(config, steps):
+            return WhatIf(loaded, steps, reason=reason)
         faults = Faults(steps=tuple(step.text for step in steps), given=steps)
         scenario = ClusterScenario(type(self), config, faults)
         is_any_start = detail is Detail.ESTIMATE and len(steps) == 1
@@ -494,8 +502,8 @@ class SpecFamily[C: Cluster](ClusterFamily[C]):
             answer = answer.provided("no setting that quorate does not model loses a write")
         if clause := open_placement(config):
             line = f"These steps affect only the pods that they name, but {clause}."
-            return replace(answer, course=[line, *answer.course], find_next_failure=None)
-        return answer
+            answer = replace(answer, course=[line, *answer.course], find_next_failure=None)
+        return self._with_own_assumptions(config, answer)
 
 
 @dataclass(frozen=True)

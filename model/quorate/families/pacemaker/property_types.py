@@ -3,12 +3,7 @@
 A setting reaches a declared property through its `Reach` or `Concern`, and the property's scenario.
 """
 
-from quorate.checker.property_types import (
-    NAMED_BY_DOUBTS,
-    Independent,
-    PropertyType,
-    PropertyTypes,
-)
+from quorate.checker.property_types import NAMED_BY_DOUBTS, Independent, PropertyType, PropertyTypes
 from quorate.families.corosync.property_types import PROPERTIES as OF_COROSYNC
 from quorate.families.kit.property_types import AFTER_SEQUENCES, GUARANTEE, recovery
 

@@ -9,7 +9,7 @@ from typing import Any
 from quorate.checker.claim import Claim
 from quorate.checker.data_loss import DataAnswer
 from quorate.checker.family import Edit, Loaded
-from quorate.checker.faults import Detail, Steps
+from quorate.checker.faults import Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, Stream
 from quorate.checker.notes import Note
@@ -203,21 +203,17 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
     def _delays(self, config: PatroniCluster) -> tuple[type[Delays], ...]:
         return (SlowElections if has_slow_elections(config) else StaleReplicas,)
 
-    def _from_healthy(
-        self,
-        loaded: Loaded[PatroniCluster],
-        steps: Steps,
-        *,
-        now: bool = False,
-        detail: Detail = Detail.FULL,
-    ) -> WhatIf:
-        if reason := election_doubt(loaded.config, steps):
-            return WhatIf(loaded, steps, reason=reason)
+    def _why_unsimulated(self, config: PatroniCluster, steps: Steps) -> str | None:
+        return election_doubt(config, steps) or super()._why_unsimulated(config, steps)
+
+    def _with_own_assumptions(self, config: PatroniCluster, answer: WhatIf) -> WhatIf:
         lag = "only a replica that a step keeps from streaming can lag"
-        phrases = dict.fromkeys((claims.NO_LAG, claims.PARTIAL_LAG) if steps[1:] else (), lag)
-        if has_slow_elections(loaded.config):
+        phrases = dict.fromkeys(
+            (claims.NO_LAG, claims.PARTIAL_LAG) if answer.steps[1:] else (), lag
+        )
+        if has_slow_elections(config):
             phrases[partial_claims.QUICK_ELECTION] = "an etcd election may outlast retry_timeout"
-        return reworded(super()._from_healthy(loaded, steps, now=now, detail=detail), phrases)
+        return reworded(answer, phrases)
 
     def procedure(self, config: PatroniCluster) -> Procedure:
         until = "the member is streaming without lag"

@@ -4,10 +4,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Any
 
-from quorate.checker.property_types import (
-    is_about_writes,
-    promise_of,
-)
+from quorate.checker.property_types import is_about_writes, promise_of
 from quorate.families.etcd.claims import RECENT_LOG
 from quorate.families.kit import spec_model
 from quorate.families.kit.partial.problem import partial_kinds

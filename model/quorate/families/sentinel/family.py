@@ -8,8 +8,7 @@ from typing import Any
 
 from quorate.checker.claim import Claim
 from quorate.checker.data_loss import DataAnswer
-from quorate.checker.family import Edit, Loaded, OnRequest
-from quorate.checker.faults import Detail, Steps
+from quorate.checker.family import Edit, OnRequest
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import Layout, Stream
 from quorate.checker.notes import Note
@@ -114,21 +113,11 @@ class Sentinel(SentinelFiles, DatabaseFamily[SentinelCluster]):
     def _delays(self, config: SentinelCluster) -> tuple[type[Delays], ...]:
         return (StaleReplicas,)
 
-    def _from_healthy(
-        self,
-        loaded: Loaded[SentinelCluster],
-        steps: Steps,
-        *,
-        now: bool = False,
-        detail: Detail = Detail.FULL,
-    ) -> WhatIf:
-        answer = super()._from_healthy(loaded, steps, now=now, detail=detail)
-        if not answer.reason and any(step.drained for step in read_steps(steps, loaded.config)):
+    def _with_own_assumptions(self, config: SentinelCluster, answer: WhatIf) -> WhatIf:
+        if any(step.drained for step in read_steps(answer.steps, config)):
             answer = answer.provided("the master's writes are paused before its failover")
-        if answer.reason or len(steps) < 2:
-            return reworded(answer, {})
-        pause = f"the time between two steps may exceed {longest_disconnection(loaded.config)}"
-        return reworded(answer, {claims.NO_STALE_REPLICA: pause})
+        pause = f"the time between two steps may exceed {longest_disconnection(config)}"
+        return reworded(answer, {claims.NO_STALE_REPLICA: pause} if answer.steps[1:] else {})
 
     def procedure(self, config: SentinelCluster) -> Procedure:
         return Procedure(

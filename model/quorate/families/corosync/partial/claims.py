@@ -10,10 +10,7 @@ from quorate.checker.family import ByHand, Commands, Edit
 from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.faults import FAULT_STEPS, step_kind
 from quorate.checker.model import Context, Explanation
-from quorate.checker.property_types import (
-    fault_kind,
-    promise_of,
-)
+from quorate.checker.property_types import fault_kind, promise_of
 from quorate.checker.specs.claims import spec_claim
 from quorate.families.corosync import proof
 from quorate.families.corosync.advice import another_link

@@ -20,7 +20,7 @@ from quorate.families.corosync.explanation import (
     vote_counts,
 )
 from quorate.families.corosync.model import MOST_STATES, Simulation, TooManyStates, standings
-from quorate.families.corosync.waits import Settled, membership_changes, takeover_wait
+from quorate.families.corosync.waits import membership_changes, takeover_wait
 from quorate.families.corosync.what_if.course import QuorumCourse
 from quorate.families.corosync.what_if.partial import (
     View,
@@ -129,11 +129,8 @@ def _answer(
     outcomes: dict[object, WhatIfOutcome] = {}
     for course in courses:
         outcome = _outcome(cluster, course, given, titles)
-        settled = [
-            Settled(step, situation, quorate_rings(votes))
-            for step, (votes, situation, _) in zip(steps, course.stages[1:], strict=True)
-        ]
-        if change := [None, *membership_changes(cluster, settled)][-1]:
+        settled = ((situation, quorate_rings(votes)) for votes, situation, _ in course.stages[1:])
+        if change := [None, *membership_changes(cluster, steps, settled)][-1]:
             outcome = replace(outcome, wait=takeover_wait(cluster, change), losses=NO_DATA)
         outcomes.setdefault((repr(outcome.running), outcome.summary, course.violations), outcome)
     return WhatIf(

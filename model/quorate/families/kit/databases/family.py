@@ -8,11 +8,9 @@ from typing import Any, ClassVar, Self
 from quorate.checker.claim import Claim, Expectation, Topic
 from quorate.checker.data_loss import DataAnswer, DataLoss
 from quorate.checker.family import Chapter, Edit, Loaded
-from quorate.checker.faults import Detail, Steps
+from quorate.checker.faults import Steps
 from quorate.checker.layout import Placed
-from quorate.checker.property_types import (
-    fault_kind,
-)
+from quorate.checker.property_types import fault_kind
 from quorate.checker.takeovers import Takeover
 from quorate.checker.trace_lines import Replayed
 from quorate.checker.waits import Wait
@@ -45,7 +43,7 @@ from quorate.families.kit.steps import read_steps
 from quorate.families.kit.stored import optional
 from quorate.report.text.notes import NOT_VALIDATED
 from quorate.report.text.reproduction import Reproduction
-from quorate.report.text.what_if import Violation, WhatIf
+from quorate.report.text.what_if import Violation
 from quorate.spec.instance import summary
 from quorate.text import number_of, written
 lazy from quorate.families.kit.databases.reproduction import play
@@ -352,12 +350,9 @@ class DatabaseFamily[D: Database](SpecFamily[D]):
             return 'a required scenario cannot drain a database host; write "switchover NODE"'
         return reason or volatile.why_unknown(config, taken)
 
-    def _from_healthy(
-        self, loaded: Loaded[D], steps: Steps, *, now: bool = False, detail: Detail = Detail.FULL
-    ) -> WhatIf:
-        if reason := volatile.why_unknown(loaded.config, read_steps(steps, loaded.config)):
-            return WhatIf(loaded, steps, reason=reason)
-        return super()._from_healthy(loaded, steps, now=now, detail=detail)
+    def _why_unsimulated(self, config: D, steps: Steps) -> str | None:
+        reason = volatile.why_unknown(config, read_steps(steps, config))
+        return reason or super()._why_unsimulated(config, steps)
 
     def edits(self, config: D) -> Iterable[Edit[D]]:
         yield from super().edits(config)

@@ -16,11 +16,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import is_dataclass
 
 from quorate.checker.layout import Placed
-from quorate.checker.property_types import (
-    PropertyTypes,
-    fault_kind,
-    is_about_writes,
-)
+from quorate.checker.property_types import PropertyTypes, fault_kind, is_about_writes
 from quorate.errors import Place
 from quorate.families.kit.cluster import Cluster, Nodes
 from quorate.families.kit.fix_places import changed_fields

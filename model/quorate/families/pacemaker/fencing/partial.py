@@ -3,9 +3,7 @@
 from collections.abc import Iterable
 
 from quorate.checker.claim import Claim
-from quorate.checker.property_types import (
-    promise_of,
-)
+from quorate.checker.property_types import promise_of
 from quorate.families.corosync.partial.claims import SURVIVES_CUT, is_severed_pair
 from quorate.families.corosync.partial.config import Failover
 from quorate.families.pacemaker.config import Config

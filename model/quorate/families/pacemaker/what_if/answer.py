@@ -10,7 +10,7 @@ from quorate.checker.family import Loaded
 from quorate.checker.faults import Detail, Step, Steps
 from quorate.checker.waits import Wait
 from quorate.families.corosync.explanation import as_json, listed, side_of, vote_counts
-from quorate.families.corosync.waits import Settled, membership_changes
+from quorate.families.corosync.waits import membership_changes
 from quorate.families.corosync.what_if.answer import assumptions_of
 from quorate.families.corosync.what_if.partial import (
     faults_in_words,
@@ -127,11 +127,8 @@ def _courses(
 
 def _with_takeover(config: Config, course: Course, outcome: WhatIfOutcome) -> WhatIfOutcome:
     """Add the wait after the last step, and the data that survives it."""
-    settled = [
-        Settled(step, stage.situation, stage.ending.rings)
-        for step, stage in zip(course.steps, course.stages[1:], strict=True)
-    ]
-    changes = [*membership_changes(config.corosync, settled)]
+    ends = ((stage.situation, stage.ending.rings) for stage in course.stages[1:])
+    changes = [*membership_changes(config.corosync, course.steps, ends)]
     if not changes:
         return outcome
     losses = [

@@ -10,7 +10,7 @@ from quorate.checker.data_loss import in_the_end
 from quorate.checker.family import Loaded
 from quorate.checker.faults import Detail, Steps
 from quorate.families.corosync.explanation import as_json, listed, quorate_rings, vote_counts
-from quorate.families.corosync.waits import Settled, membership_changes
+from quorate.families.corosync.waits import membership_changes
 from quorate.families.corosync.what_if.answer import quorum_in_words
 from quorate.families.corosync.what_if.partial import (
     faults_in_words,
@@ -118,11 +118,8 @@ def _with_takeover(
     config: Config, course: Course, detail: Detail, outcome: WhatIfOutcome
 ) -> WhatIfOutcome:
     """Add the wait after the last step, and the data that survives it."""
-    settled = [
-        Settled(step, stage.situation, quorate_rings(stage.now))
-        for step, stage in zip(course.steps, course.stages[1:], strict=True)
-    ]
-    changes = [*membership_changes(config.cluster, settled)]
+    ends = ((stage.situation, quorate_rings(stage.now)) for stage in course.stages[1:])
+    changes = [*membership_changes(config.cluster, course.steps, ends)]
     if not any(changes):
         return outcome
     hosts = [_hosts(config, stage, detail) for stage in course.stages[:-1]]
