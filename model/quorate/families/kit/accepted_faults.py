@@ -31,15 +31,7 @@ _ARGUMENTS = {
     "disconnect": " A B",
     "kill": " PROGRAM on NODE",
 }
-_FIXED_FAULT = (
-    "survives-risk(",
-    "comes-back-after-risk(",
-    "comes-back-after-link(",
-    "survives-cut(",
-    "survives-steps(",
-    "can-run-after-risk(",
-    "can-run-after-cut(",
-)
+_FIXED_FAULT = re.compile(r"[a-z-]+-(risk|after-link|cut|steps)\(")
 _MOST_SUGGESTED = 3
 
 
@@ -96,7 +88,7 @@ class FaultReader:
 
     def _kind_of(self, name: str) -> str:
         kind = fault_kind(name, self.property_types)
-        if name.startswith(_FIXED_FAULT):
+        if _FIXED_FAULT.match(name):
             raise StepError(f"{written(name)} already names its fault; remove the fault key")
         repeated = {step_kind(fault) for fault, times in self.counts.items() if times > 1}
         if kind is None or kind in repeated:

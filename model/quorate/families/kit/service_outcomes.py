@@ -22,7 +22,6 @@ from quorate.system import (
     Action,
     ActionKind,
     Always,
-    Boolean,
     Enumeration,
     Formula,
     Sometimes,
@@ -90,23 +89,27 @@ class SimulatedScenario:
         # Equal subjects can differ in what is not stored, such as their acceptances.
         return _simulated(replace(self, service=""), id(self.subject))
 
+    @property
+    def stops(self) -> Sequence[Steps]:
+        return self.simulated.stops.get(self.service, ())
+
     def model(self) -> _Model:
         return _Model(self)
 
     def symmetry_class(self, _: Claim) -> _Table:
-        sequences, stops = self.simulated.sequences, self.simulated.stops.get(self.service, ())
-        return _Table(tuple(map(_texts, sequences)), tuple(map(_texts, stops)))
+        return _Table((*self.simulated.sequences,), (*self.stops,))
 
 
 @dataclass
 class _Simulated:
-    """The possible `sequences` and their beginnings, and those after which each service `stops`.
+    """The possible `sequences` and their beginnings, shortest first.
 
-    `doubts` says why a service, or under "" any of them, may stop after others too.
+    `stops` has those after which each service is down. `doubts` says why a service, or under ""
+    any of them, may stop after others too.
     """
 
-    sequences: list[Steps] = field(default_factory=list)
-    stops: dict[str, dict[Steps, None]] = field(default_factory=dict)
+    sequences: list[Steps] = field(default_factory=lambda: [()])
+    stops: dict[str, list[Steps]] = field(default_factory=dict)
     doubts: dict[str, str] = field(default_factory=dict)
     assumptions: dict[str, None] = field(default_factory=dict)
     conditions: dict[str, None] = field(default_factory=dict)
@@ -118,17 +121,17 @@ class _Simulated:
             self.doubts.setdefault("", answer.reason)
         for _, service in _services_with_quorum(answer):
             if service.may_stop:
-                self.stops.setdefault(service.name, {})[answer.steps] = None
+                self.stops.setdefault(service.name, []).append(answer.steps)
             elif service.why_unknown:
                 self.doubts.setdefault(service.name, service.why_unknown)
 
 
 @lru_cache(maxsize=16)
 def _simulated(scenario: SimulatedScenario, _identity: int) -> _Simulated:
-    simulated, waiting = _Simulated(), list[Steps]([()])
-    for earlier in waiting:
+    simulated = _Simulated()
+    for earlier in simulated.sequences:
         for step in scenario.choices(earlier):
-            if len(simulated.sequences) == MOST_SEQUENCES:
+            if len(simulated.sequences) > MOST_SEQUENCES:
                 simulated.doubts[""] = _TOO_MANY
                 return simulated
             try:
@@ -138,7 +141,6 @@ def _simulated(scenario: SimulatedScenario, _identity: int) -> _Simulated:
                     simulated.doubts[""] = error.reason
                 continue
             simulated.sequences.append(answer.steps)
-            waiting.append(answer.steps)
             if scenario.counts(answer.steps):
                 simulated.add(answer)
     return simulated
@@ -152,16 +154,12 @@ def _services_with_quorum(answer: WhatIf) -> Iterator[tuple[WhatIfOutcome, Servi
             yield from ((outcome, service) for service in outcome.services)
 
 
-def _texts(steps: Steps) -> tuple[str, ...]:
-    return tuple(step.text for step in steps)
-
-
 @dataclass(frozen=True)
 class _Table:
     """All that a model depends on, so that services with the same fate share one answer."""
 
-    sequences: tuple[tuple[str, ...], ...]
-    stops: tuple[tuple[str, ...], ...]
+    sequences: tuple[Steps, ...]
+    stops: tuple[Steps, ...]
 
     def renamed(self, trace: Trace, of: object) -> Trace:
         if of != self:
@@ -171,47 +169,33 @@ class _Table:
 
 @dataclass(frozen=True)
 class _Model:
-    """The state has the steps so far, and whether the service may be stopped after them."""
+    """The state is the number of the sequence that has happened so far."""
 
     scenario: SimulatedScenario
-    is_stopped = Variable("is_stopped", Boolean())
 
     @cached_property
-    def _steps(self) -> Mapping[str, Step]:
-        return {steps[-1].text: steps[-1] for steps in self.scenario.simulated.sequences}
+    def _numbers(self) -> Mapping[Steps, int]:
+        return {steps: number for number, steps in enumerate(self.scenario.simulated.sequences)}
 
     @cached_property
-    def turns(self) -> list[Variable]:
-        sort = Enumeration(("", *self._steps))
-        length = max(map(len, self.scenario.simulated.sequences), default=1)
-        return [Variable(f"step_{number}", sort) for number in range(1, length + 1)]
+    def _taken(self) -> Variable:
+        count = len(self.scenario.simulated.sequences)
+        return Variable("sequence", Enumeration(tuple(map(str, range(count)))))
+
+    def is_among(self, sequences: Iterable[Steps]) -> Formula:
+        return Or(*(self._taken.term == self._numbers[steps] for steps in sequences))
 
     @cached_property
     def system(self) -> System:
-        simulated, chosen = self.scenario.simulated, Variable("step", self.turns[0].sort)
-        stops, actions = simulated.stops.get(self.scenario.service, ()), []
-        for index, turn in enumerate(self.turns):
-            variables = [*self.turns[:index], chosen]
-            guard = (turn.term == 0, _is_among(simulated.sequences, variables))
-            updates = {turn.name: chosen.term, self.is_stopped.name: _is_among(stops, variables)}
-            actions.append(Action(f"step {index + 1}", ActionKind.FAULT, guard, updates, (chosen,)))
-        initial = (Not(self.is_stopped.term), *(turn.term == 0 for turn in self.turns))
-        return System("steps", (*self.turns, self.is_stopped), initial, tuple(actions))
+        taken, longer = self._taken, Variable("longer", self._taken.sort)
+        pairs = ((steps[:-1], number) for steps, number in self._numbers.items() if steps)
+        follows = Or(*(And(self.is_among([last]), longer.term == n) for last, n in pairs))
+        step = Action("step", ActionKind.FAULT, (follows,), {taken.name: longer.term}, (longer,))
+        return System("steps", (taken,), (self.is_among([()]),), (step,))
 
     def explanation(self, trace: Trace, context: Context) -> _Explanation:
-        steps = [*self._steps.values()]
-        taken = tuple(steps[step.inputs["step"] - 1] for step in trace.steps)
-        return _Explanation(self.scenario, taken, context)
-
-
-def _is_among(sequences: Iterable[Steps], variables: Sequence[Variable]) -> Formula:
-    """Return the formula that the values of the variables spell one of the sequences."""
-
-    def spells(steps: Steps) -> Formula:
-        pairs = zip(variables, steps, strict=True)
-        return And(*(variable.term == variable.value(step.text) for variable, step in pairs))
-
-    return Or(*(spells(steps) for steps in sequences if len(steps) == len(variables)))
+        steps = self.scenario.simulated.sequences[trace.final[self._taken.name]]
+        return _Explanation(self.scenario, steps, context)
 
 
 @dataclass(frozen=True)
@@ -241,7 +225,7 @@ class _Explanation:
         return self.outline().text().removesuffix("\n")
 
     def data(self) -> dict[str, Any]:
-        return outline_data(self.outline(), self.context, [None, *_texts(self.steps)])
+        return outline_data(self.outline(), self.context, [None, *(s.text for s in self.steps)])
 
     def picture(self) -> str:
         outcome, _ = self._stop
@@ -250,11 +234,12 @@ class _Explanation:
 
 
 def _keeps_running(model: _Model) -> Always:
-    return Always("comes-back", Not(model.is_stopped.term))
+    return Always("comes-back", Not(model.is_among(model.scenario.stops)))
 
 
 def _all_steps_happened(model: _Model) -> Sometimes:
-    return Sometimes("all steps have happened", model.turns[-1].term != 0)
+    longest = model.scenario.simulated.sequences[-1]
+    return Sometimes("all steps have happened", model.is_among([longest]))
 
 
 def service_claim(scenario: SimulatedScenario, name: str, what: str, noun: str) -> Claim:
@@ -268,12 +253,12 @@ def service_claim(scenario: SimulatedScenario, name: str, what: str, noun: str) 
         f"{service} stays down",
         scenario,
         _keeps_running,
-        _all_steps_happened if simulated.sequences else None,
+        _all_steps_happened if simulated.sequences[-1] else None,
         about=scenario.service,
         topic=Topic(f"Do all {noun}s {ending}?", f"All {noun}s", ending),
         topic_rank=12,
         unconfirmed=scenario.conditions,
         doubt=simulated.doubts.get(scenario.service) or simulated.doubts.get("", scenario.doubt),
         is_milder_than_step=True,
-        depth_bound=max(map(len, simulated.sequences), default=1),
+        depth_bound=len(simulated.sequences[-1]) or 1,
     )

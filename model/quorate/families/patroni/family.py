@@ -208,9 +208,7 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
 
     def _with_own_assumptions(self, config: PatroniCluster, answer: WhatIf) -> WhatIf:
         lag = "only a replica that a step keeps from streaming can lag"
-        phrases = dict.fromkeys(
-            (claims.NO_LAG, claims.PARTIAL_LAG) if answer.steps[1:] else (), lag
-        )
+        phrases = {claims.NO_LAG: lag, claims.PARTIAL_LAG: lag} if answer.steps[1:] else {}
         if has_slow_elections(config):
             phrases[partial_claims.QUICK_ELECTION] = "an etcd election may outlast retry_timeout"
         return reworded(answer, phrases)

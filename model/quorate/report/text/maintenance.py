@@ -7,7 +7,7 @@ from typing import Any
 
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.family import Loaded
-from quorate.checker.faults import Step, quoted
+from quorate.checker.faults import FAULT_STEPS, Step, quoted
 from quorate.checker.notes import NoteKind
 from quorate.checker.procedure import Procedure
 from quorate.checker.results import Mark
@@ -25,14 +25,7 @@ from quorate.text import (
     written,
 )
 
-_REQUIRED_AS = {
-    "crash": "crash",
-    "isolate": "isolation",
-    "lose-witness": "witness",
-    "lose-site": "site",
-    "partition": "partition",
-    "lose-link": "partition",
-}
+_REQUIRED_AS = {kind: fault for fault, kind in FAULT_STEPS.items()} | {"lose-link": "partition"}
 _VIOLATIONS = {
     "lost-write": "an acknowledged write can be lost",
     "dual-activity": "a service can run twice",
@@ -123,7 +116,7 @@ class Maintenance:
             sentences.append(f"After {enumerated(steps, 'or')}, {harm}.")
         names = enumerated([written(node.host.name) for node in nodes], "or")
         if not (sentences or "" in {*nodes[0].cost.stopped, *nodes[0].cost.doubts}):
-            sentences.append("No further fault does more harm than it would with the node up.")
+            sentences.append("No fault that the cluster otherwise survives does any further harm.")
         return Row(names, self._cost(nodes), sentences)
 
     def _cost(self, nodes: Sequence[NodeOut]) -> str:
