@@ -275,7 +275,7 @@ def asked_once(_solved: tuple[KnownResults, Discharged], _rechecked: Path) -> It
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(LocalProcesses, "results", results)
-        patch.setattr("quorate.report.faults.map_unordered", _in_this_process)
+        patch.setattr("quorate.workers.pool.map_unordered", _in_this_process)
         patch.setattr("quorate.analysis.recheck.ask_solver", partial(_recheck_once, _rechecked))
         # A worker remembers the obligations of about 20 clusters, too few for a whole session.
         patch.setattr("quorate.evidence.obligation._KEPT", 20_000)

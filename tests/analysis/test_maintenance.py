@@ -195,11 +195,28 @@ def test_a_lost_pool_is_not_called_a_stopped_cluster(example):
     assert (split["stops_cluster"], split["stops"]) == (False, ["the storage pool"])
 
 
-def test_a_guest_outside_ha_has_to_be_migrated_by_hand():
+def test_the_fate_of_a_guest_outside_ha_is_unknown():
     config = configs.config(3, configs.vm(101, "a"), configs.vm(102, "a", state=None))
     plan = planned(Loaded(family_named("proxmox"), config, ""))
-    assert plan.conditions == ["you migrate vm:102, which HA does not manage"]
-    assert "on 1 condition" in plan.verdict
+    assert plan.exit_code == 3
+    assert plan.reason.startswith("HA does not manage vm:102,")
+
+
+@pytest.mark.parametrize(
+    ("line", "exit_code"),
+    [
+        ("ide2: local:iso/setup.iso,media=cdrom", 1),
+        ("hookscript: local:snippets/hook.pl", 1),
+        ("ide2: none,media=cdrom", 0),
+    ],
+)
+def test_a_guest_with_a_local_file_cannot_be_drained(example, line, exit_code):
+    folder = example("proxmox-ceph")
+    [guest] = folder.rglob("101.conf")
+    guest.write_text(f"{line}\n{guest.read_text(encoding='utf-8')}", encoding="utf-8")
+    plan = quorate.maintenance(folder)
+    assert plan.exit_code == exit_code
+    assert {*node.cost.stopped for node in plan.nodes} == ({"vm:101"} if exit_code else set())
 
 
 def assert_agrees(loaded):

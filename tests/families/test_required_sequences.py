@@ -13,6 +13,7 @@ from quorate.checker.family import Loaded
 from quorate.checker.faults import steps_in
 from quorate.checker.installed import family_named
 from quorate.checker.selection import Selection
+from quorate.families.kit.cluster import Accepted
 from tests.cli.running import quorate as command
 from tests.families.proxmox import configs
 from tests.families.test_check_and_what_if_agree import proxmox
@@ -118,6 +119,19 @@ def test_a_guest_follows_the_shutdown_policy(policy, verdict):
     config = configs.config(5, configs.vm(101, "a"), shutdown_policy=policy)
     found = verdicts(with_order(config, "reboot", "crash"), "comes-back-after-reboot-then-crash")
     assert found == {"vm:101": verdict}
+
+
+def test_a_guest_that_need_not_survive_one_crash_is_not_asked_about_two():
+    guests = configs.vm(101, "a"), configs.vm(102, "b"), configs.prefers(102, strict=True, b=1)
+    config = with_order(configs.config(5, *guests), "crash", "crash", written=(("crash", 2),))
+    accepted = (Accepted("comes-back-after-crash", "a test", "vm:102"),)
+    config = replace(config, cluster=replace(config.cluster, accepted=accepted))
+    claims = family_named("proxmox").claims(config)
+    assert {claim.title for claim in claims if claim.name.startswith("comes-back")} == {
+        "comes-back-after-crash(2) of vm:101",
+        "comes-back-after-crash-then-crash of vm:101",
+        "comes-back-after-crash of vm:102",
+    }
 
 
 @pytest.mark.slow

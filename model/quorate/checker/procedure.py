@@ -28,8 +28,6 @@ class Procedure:
     drain: Mapping[str, Steps] = field(default_factory=dict)
     resume: Mapping[str, Steps] = field(default_factory=dict)
     primaries: Mapping[str, str] = field(default_factory=dict)
-    conditions: Sequence[str] = ()
-    """What the operator has to do besides these steps, as clauses that follow "if"."""
     left_behind: Mapping[str, Sequence[str]] = field(default_factory=dict)
     """The services of each node that the cluster does not manage, and that nobody can move."""
     doubt: str = ""

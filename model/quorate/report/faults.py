@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import combinations
+from math import inf
 from typing import Any, Literal
 
 from quorate.checker.family import Loaded
@@ -14,7 +15,7 @@ from quorate.errors import InputError
 from quorate.report.text.what_if import Simulator, WhatIf, WhatIfOutcome
 from quorate.report.topology import connections, hosts_of
 from quorate.text import written
-from quorate.workers.pool import NoResult, map_unordered, map_within
+from quorate.workers.pool import NoResult, map_within
 
 LOSES_PATH = "an isolated node also loses its path to the {}"
 
@@ -193,7 +194,7 @@ def _faults_of_node(layout: Layout, node: PlacedNode) -> Iterator[Fault]:
 
 def present_state(loaded: Loaded[Any]) -> WhatIf | None:
     """Return the state that the files record, or None if they record none or it is unknown."""
-    [(_, answer)] = map_unordered(partial(_asked, loaded, now=True), [()], 1, MOST_SECONDS)
+    [answer] = map_within(partial(_asked, loaded, now=True), [()], 1, MOST_SECONDS, inf).values()
     return answer if isinstance(answer, WhatIf) and answer.outcomes else None
 
 

@@ -17,6 +17,7 @@ from quorate.report.html.review import ReviewBuilder
 from quorate.report.html.survey import survey
 from quorate.report.text import check, summary
 from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
+from quorate.workers import pool
 from tests.report.html.mapped import EXAMPLES, ROOMS, reviewed
 
 pytestmark = pytest.mark.usefixtures("asked_once")
@@ -181,7 +182,7 @@ def two_nodes(tmp_path):
 
 def test_partial_faults_are_asked_singly_and_a_thaw_follows_its_freeze(two_nodes, monkeypatch):
     monkeypatch.setattr(faults, "_asked", lambda *_: "not simulated")
-    monkeypatch.setattr(faults, "map_unordered", workers_that_take(0))
+    monkeypatch.setattr(pool, "map_unordered", workers_that_take(0))
     nodes, programs = [PlacedNode("a"), PlacedNode("b")], {"etcd": {"b"}}
     layout = Layout(nodes, partial_faults=["freeze", "cut", "kill"], programs=programs)
     asked = survey(two_nodes[0], layout, 30, 1).answers
@@ -193,7 +194,7 @@ def test_partial_faults_are_asked_singly_and_a_thaw_follows_its_freeze(two_nodes
 
 def test_four_nodes_have_three_crashes_in_every_order(two_nodes, monkeypatch):
     monkeypatch.setattr(faults, "_asked", lambda *_: "not simulated")
-    monkeypatch.setattr(faults, "map_unordered", workers_that_take(0))
+    monkeypatch.setattr(pool, "map_unordered", workers_that_take(0))
     found = survey(two_nodes[0], Layout([*map(PlacedNode, "abcd")]), 600, 1)
     assert (sum(len(own) == 3 for own in found.answers), found.left_out) == (24, "")
 
@@ -207,16 +208,16 @@ def workers_that_take(cpu_seconds, order=list):
 
 def test_the_speed_and_order_of_the_workers_do_not_change_the_map(two_nodes, monkeypatch):
     monkeypatch.setattr("quorate.report.html.survey.work_per_answer", lambda *_: 10)
-    monkeypatch.setattr(faults, "map_unordered", workers_that_take(0))
+    monkeypatch.setattr(pool, "map_unordered", workers_that_take(0))
     fast = survey(*two_nodes, 20, 1)
-    monkeypatch.setattr(faults, "map_unordered", workers_that_take(19, reversed))
+    monkeypatch.setattr(pool, "map_unordered", workers_that_take(19, reversed))
     slow = survey(*two_nodes, 20, 8)
     assert [*fast.answers.items()] == [*slow.answers.items()]
     assert slow.left_out.endswith("includes 4 of 6 single faults and 2 of 18 pairs.")
 
 
 def test_a_map_that_takes_far_longer_than_estimated_stops_and_says_so(two_nodes, monkeypatch):
-    monkeypatch.setattr(faults, "map_unordered", workers_that_take(19))
+    monkeypatch.setattr(pool, "map_unordered", workers_that_take(19))
     assert survey(*two_nodes, 20, 1).left_out.endswith(
         "includes 6 of 6 single faults and 4 of 18 pairs. "
         "The map reached its CPU time limit, so rebuilding it may include different faults."

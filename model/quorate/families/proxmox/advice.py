@@ -4,6 +4,7 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from itertools import count
 from typing import Any
 
@@ -234,9 +235,8 @@ def _to_shared_storage(config: Config, guests: Sequence[str]) -> Iterator[_Chang
     )
     if moving and (storage := next(shared, None)):
         what = f"the disks and ISO images of {called(config, moving)}"
-        changed = (
-            replace(g, storages=(storage.name,)) if g.id in moving else g for g in config.guests
-        )
+        on_shared = partial(replace, storages=(storage.name,), has_local_media=False)
+        changed = (on_shared(guest) if guest.id in moving else guest for guest in config.guests)
         tools = "qm disk move, or pct move-volume"
         yield (
             f"move {what} to the storage {written(storage.name)}",

@@ -1,7 +1,7 @@
 """The claims about guests and watchdogs."""
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -32,13 +32,16 @@ def _started(config: Config) -> list[str]:
     return [guest.id for guest in config.guests if guest.state == "started"]
 
 
-def guest_claims(config: Config) -> Iterator[Claim]:
-    """Every claim that applies besides those about quorum, the most important first."""
+def guest_claims(config: Config, exempt: Collection[str] = ()) -> Iterator[Claim]:
+    """Every claim that applies besides those about quorum, the most important first.
+
+    The `exempt` guests are asked about only one crash.
+    """
     cluster, started, rules = config.cluster, _started(config), Rules.of(config)
     if len(cluster.nodes) > 1:
         yield from (_no_dual_activity(config, guest) for guest in started)
     if times := cluster.promises.times("crash"):
-        yield from (_after_crashes(config, guest, times) for guest in started)
+        yield from (_after_crashes(config, g, 1 if g in exempt else times) for g in started)
     has_sites = len({node.site for node in cluster.nodes}) > 1 and cluster.promised_sites
     if has_sites and cluster.promises.times("site"):
         yield from (_after_sites(config, guest) for guest in started)

@@ -52,6 +52,8 @@ class Guest:
     rebalanced: bool = False
     networks: tuple[tuple[str, tuple[str, ...]], ...] = optional(())
     """Its bridges and VNets that some nodes lack, each with the nodes that have it (S7)."""
+    has_local_media: bool = optional(default=False)
+    """Whether it needs an ISO image or snippet on a local storage, and so cannot migrate (S5)."""
     media_storages: frozenset[str] = field(default=frozenset(), compare=False, kw_only=True)
     """The `storages` that hold no disk of the guest, but only its ISO images or snippets."""
     data_doubt: str = field(default="", compare=False, kw_only=True)

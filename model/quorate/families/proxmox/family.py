@@ -114,7 +114,7 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
         return export_script()
 
     def claims(self, config: Config) -> Iterable[Claim]:
-        own = [with_doubt(config, claim) for claim in guest_claims(config)]
+        own = [with_doubt(config, claim) for claim in guest_claims(config, self._exempt(config))]
         own += self.service_claims(config, own)
         return (*quorum_claims(config.cluster), *own, *self.partial_claims(config))
 

@@ -83,7 +83,7 @@ class Rules:
                 guest.node,
                 self._tiers(name),
                 movable & {guest.node, *self._copies(guest)} if is_local else movable,
-                _NONE if guest.held_by else movable,
+                _NONE if guest.held_by or guest.has_local_media else movable,
                 min(map(self.spare_copies, pools), default=None),
                 name in self.started,
                 guest.failback,

@@ -16,19 +16,16 @@ def procedure(config: Config) -> Procedure:
         waits.append(CatchUp("all placement groups are active+clean", "ceph status"))
     if config.replications:
         waits.append(CatchUp("every replication job has run again", "pvesr status"))
-    movable, left_behind = list[str](), dict[str, list[str]]()
-    for guest in (guest for guest in config.guests if guest.state in {None, "ignored"}):
-        if Rules.of(config).needs(guest.id).movable - {guest.node}:
-            movable.append(written(guest.id))
-        else:
+    outside = [guest for guest in config.guests if guest.state in {None, "ignored"}]
+    left_behind: dict[str, list[str]] = {}
+    for guest in outside:
+        if not Rules.of(config).needs(guest.id).movable - {guest.node}:
             left_behind.setdefault(guest.node, []).append(guest.id)
-    by_hand = f"you migrate {enumerated(abridged(movable, LISTED))}, which HA does not manage"
+    doubt = ""
+    if outside:
+        names = enumerated(abridged([written(guest.id) for guest in outside], LISTED))
+        commands.append(f"migrate {names} by hand, if on the node")
+        doubt = f"HA does not manage {names}, whose storage and devices quorate does not check"
     active = [name for name in config.cluster.names if name not in config.maintenance]
-    return Procedure(
-        waits,
-        commands,
-        on_each("standby", active),
-        on_each("end-standby", active),
-        conditions=[by_hand] if movable else (),
-        left_behind=left_behind,
-    )
+    drain, resume = on_each("standby", active), on_each("end-standby", active)
+    return Procedure(waits, commands, drain, resume, left_behind=left_behind, doubt=doubt)

@@ -84,8 +84,7 @@ class Maintenance:
 
     @property
     def conditions(self) -> list[str]:
-        assumed = (text for node in self.nodes for text in node.cost.conditions)
-        return [*dict.fromkeys((*self.procedure.conditions, *assumed))]
+        return [*dict.fromkeys(text for node in self.nodes for text in node.cost.conditions)]
 
     @property
     def requirement(self) -> str | None:

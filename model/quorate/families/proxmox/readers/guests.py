@@ -340,6 +340,7 @@ class GuestFile:
             storages=tuple(sorted(set(needs.storages))),
             tied_by=tuple(sorted(needs.tied_by)),
             held_by=tuple(sorted(needs.held_by)),
+            has_local_media=bool(needs.local_files),
             media_storages=frozenset(needs.storages) - needs.disk_storages,
             data_doubt=next(self._data_doubts(needs), ""),
             excluded_disks=tuple(needs.excluded) if self._is_only_excluded(needs) else (),
