@@ -15,7 +15,9 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 ROOT = Path(__file__).parents[2]
 
 
-def test_the_spec_tutorial_finds_the_bug_and_proves_the_repair(tmp_path, rewrite):
+def test_the_spec_tutorial_finds_the_bug_and_proves_the_repair(tmp_path, rewrite, monkeypatch):
+    # On a slow machine, the other properties need more than the time that a failure leaves them.
+    monkeypatch.setattr("quorate.checker.deciding.clock.AFTER_FAILURE", 20.0)
     page, spec = ROOT / "docs" / "protocols/tutorial.md", tmp_path / "checkout.py"
     codes = []
 

@@ -160,7 +160,8 @@ def test_a_loss_of_data_does_not_look_healthy(opened):
     assert "Log disk: offline" in damaged
     assert "1 of 1 vote" in page.inner_text("#map-votes")
     assert page.locator("#map-trace li").all_inner_texts() == [text for text, _ in loss.steps[1:]]
-    assert page.locator(".answers .warning", has_text="SQL may lose data").count() == 1
+    maintenance = page.inner_text("[aria-labelledby=maintenance]")
+    assert "recent writes of SQL can be lost" in maintenance
     assert page.locator(".findings .pass", has_text="can be patched").count() == 0
     page.get_by_role("switch").check()
     assert page.inner_text(".outcome.pass #map-faults") == "SQL1 is drained."
