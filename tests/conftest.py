@@ -275,8 +275,9 @@ def asked_once(_solved: tuple[KnownResults, Discharged], _rechecked: Path) -> It
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(LocalProcesses, "results", results)
-        patch.setattr("quorate.workers.pool.map_unordered", _in_this_process)
         patch.setattr("quorate.analysis.recheck.ask_solver", partial(_recheck_once, _rechecked))
+        # This comes second, because importing recheck would otherwise bind the stand-in for good.
+        patch.setattr("quorate.workers.pool.map_unordered", _in_this_process)
         # A worker remembers the obligations of about 20 clusters, too few for a whole session.
         patch.setattr("quorate.evidence.obligation._KEPT", 20_000)
         yield
