@@ -5,6 +5,7 @@ from collections.abc import Hashable, Sequence
 from typing import NamedTuple
 
 from quorate.system.counting.laws import Law
+from quorate.system.first_order.instantiation import Instantiation
 from quorate.system.first_order.solver import Unsatisfiable
 from quorate.system.first_order.terms import Term
 
@@ -12,13 +13,24 @@ _MOST_GOALS, _MOST_OF_A_GOAL = 1024, 4
 
 
 class Core(NamedTuple):
-    """Skolemized formulas that, with the laws, have no model."""
+    """Skolemized formulas that, with the laws and the instances, have no model."""
 
     formulas: tuple[Term, ...]
     laws: tuple[Law, ...]
+    instantiations: tuple[Instantiation, ...] = ()
+
+    @classmethod
+    def of(cls, hint: Unsatisfiable, among: Sequence[Term]) -> Core:
+        formulas = (formula for index, formula in enumerate(among) if index in hint.core)
+        return cls(tuple(formulas), hint.laws, hint.instantiations)
+
+    @property
+    def hypotheses(self) -> set[Term]:
+        return {*self.formulas, *(each.hypothesis for each in self.instantiations)}
 
     def hint(self, among: Sequence[Term]) -> Unsatisfiable:
-        return Unsatisfiable(tuple(sorted(set(map(among.index, self.formulas)))), self.laws)
+        indices = sorted(set(map(among.index, self.formulas)))
+        return Unsatisfiable(tuple(indices), self.laws, self.instantiations)
 
 
 class SuggestedCores:

@@ -8,7 +8,8 @@ from quorate.errors import EvidenceError
 from quorate.evidence.cores import Core, SuggestedCores
 from quorate.evidence.obligation import SAT, UNSAT, Role
 from quorate.system.first_order import terms as fo
-from quorate.system.first_order.solver import Model, Solver, Undecided, Unsatisfiable
+from quorate.system.first_order.instantiation import instances
+from quorate.system.first_order.solver import Adviser, Model, Solver, Undecided, Unsatisfiable
 from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Sizes, StepInvariant, Term
 from quorate.system.first_order.translation import (
     RESERVED,
@@ -105,15 +106,19 @@ def goals(
 def questions(
     system: FirstOrderSystem, fixed: Sizes, claim: Invariant | StepInvariant, proof: AnySizeProof
 ) -> Iterator[Question]:
-    """The obligations of a certificate. Its hints need no trust: they can only leave formulas out,
-    and add laws, which are true of any sum."""
+    """The obligations of a certificate. Its hints need no trust: they can only leave out or
+    instantiate hypotheses, and add laws, which are true of any sum."""
     yield Question(
         Role.START, "a first state exists", (system.initial,), {**proof.start, **fixed}, SAT
     )
     translation = Translation(fixed)
     for goal, hint in zip(goals(system, claim, proof.invariant), proof.hints, strict=True):
         formulas = skolemized(goal.formulas)
-        needed = (*(formulas[index] for index in hint.core), *(law.formula for law in hint.laws))
+        needed = (
+            *(formulas[index] for index in hint.core),
+            *instances(formulas, hint.instantiations),
+            *(law.formula for law in hint.laws),
+        )
         yield Question(goal.role, goal.name, needed, fixed, translation=translation)
 
 
@@ -128,6 +133,7 @@ class AnySizeChecker:
     _cores: dict[Term, list[Core]] = field(default_factory=dict)
     """The cores of this system, by the first formula of a goal."""
     suggested: SuggestedCores = field(default_factory=SuggestedCores, kw_only=True)
+    adviser: Adviser | None = field(default=None, kw_only=True)
 
     def check(
         self,
@@ -140,7 +146,7 @@ class AnySizeChecker:
         implies the claim. If the claim is needed for the induction, it must be one of the lemmas.
         The cores of an `earlier` proof, one for each goal, are tried first."""
         check_well_formed(self.system, self.fixed, claim, invariant)
-        solver = Solver(self.system.sorts, self.fixed)
+        solver = Solver(self.system.sorts, self.fixed, self.adviser)
         cores = iter(earlier)
         try:
             start = self._sizes_with_start(remaining_seconds)
@@ -167,19 +173,20 @@ class AnySizeChecker:
         cores = self._cores.setdefault(goal.formulas[0], [])
         has_all = set(formulas).issuperset
         for core in cores:
-            if has_all(core.formulas):
+            if has_all(core.hypotheses):
                 return core.hint(formulas)
         key = (goal.formulas[0], *self.system.sorts, *self.fixed.items())
         suggested = [*self.suggested.of(key)]
         if earlier is not None:
-            needed = (formula for index, formula in enumerate(formulas) if index in earlier.core)
-            suggested.insert(0, Core(tuple(needed), earlier.laws))
+            suggested.insert(0, Core.of(earlier, formulas))
         for core in suggested:
-            if has_all(core.formulas) and solver.confirms(core.formulas, core.laws, remaining()):
-                cores.append(core)
-                return core.hint(formulas)
+            if has_all(core.hypotheses):
+                needed = [*core.formulas, *instances(formulas, core.instantiations)]
+                if solver.confirms(needed, core.laws, remaining()):
+                    cores.append(core)
+                    return core.hint(formulas)
         hint = _settled(solver, goal, remaining())
-        cores.append(Core(tuple(formulas[index] for index in hint.core), hint.laws))
+        cores.append(Core.of(hint, formulas))
         self.suggested.add(key, cores[-1])
         return hint
 
@@ -208,7 +215,7 @@ class AnySizeChecker:
 def _settled(solver: Solver, goal: Goal, seconds: float) -> Unsatisfiable:
     answer = solver.check(goal.formulas, seconds)
     obligation = f"the obligation {goal.statement!r}"
-    if isinstance(answer, Model):
+    if isinstance(answer, Model) or (isinstance(answer, Undecided) and answer.sizes):
         sizes = ", ".join(f"{size} {name}" for name, size in answer.sizes.items())
         raise EvidenceError(f"{obligation} fails{sizes and ' for '}{sizes}")
     if isinstance(answer, Undecided):

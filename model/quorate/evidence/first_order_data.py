@@ -15,6 +15,7 @@ from quorate.evidence.first_order import AnySizeProof, Question, check_well_form
 from quorate.system import ActionKind
 from quorate.system.counting.laws import Law, Rule
 from quorate.system.first_order import terms as fo
+from quorate.system.first_order.instantiation import Instantiation
 from quorate.system.first_order.solver import Unsatisfiable
 from quorate.system.first_order.terms import Domain, Invariant, Op, StepInvariant, Symbol, Term
 
@@ -97,7 +98,11 @@ class StoredFirstOrderSystem:
         """Read the unsatisfiable core of each goal from the output of `hints_data`."""
         read = _Reader(self.system.sorts)
         return tuple(
-            Unsatisfiable(tuple(goal["formulas"]), tuple(map(read.law, goal["laws"])))
+            Unsatisfiable(
+                tuple(goal["formulas"]),
+                tuple(map(read.law, goal["laws"])),
+                tuple(map(read.instantiation, goal.get("instances", ()))),
+            )
             for goal in hints["goals"]
         )
 
@@ -134,6 +139,10 @@ def hints_data(proof: AnySizeProof) -> dict[str, Any]:
             "laws": [
                 [law.rule.value, _term_data(law.member), _term_data(law.summand)]
                 for law in hint.laws
+            ],
+            "instances": [
+                [number, _term_data(hypothesis), *(term and _term_data(term) for term in terms)]
+                for number, hypothesis, terms in hint.instantiations
             ],
         }
         for hint in proof.hints
@@ -219,7 +228,17 @@ class _Reader:
         _require(op == Op.VARIABLE.value and is_counted, "a law is about no sort")
         return Law(Rule(rule), self._leaf(Op.VARIABLE, name, sort), self.term(summand, _INT))
 
+    def instantiation(self, data: Sequence[Any]) -> Instantiation:
+        number, hypothesis, *terms = data
+        chosen = (None if term is None else self._any_term(term) for term in terms)
+        return Instantiation(_exactly(int, number), self.term(hypothesis, _BOOL), tuple(chosen))
+
     def term(self, data: Sequence[Any], domain: Domain) -> Term:
+        term = self._any_term(data)
+        _require(fo.unbounded(term.domain) == fo.unbounded(domain), "a term has another sort")
+        return term
+
+    def _any_term(self, data: Sequence[Any]) -> Term:
         terms = list[Term]()
         for name, *rest in data:
             op = Op(name)
@@ -229,7 +248,6 @@ class _Reader:
                 symbol = self.symbol(rest.pop(0)) if op is Op.APPLY else None
                 arguments = tuple(terms[index] for index in rest)
                 terms.append(fo.unsimplified(op, arguments, symbol))
-        _require(fo.unbounded(terms[-1].domain) == fo.unbounded(domain), "a term has another sort")
         return terms[-1]
 
     def _leaf(self, op: Op, value: Any, written: Any) -> Term:

@@ -11,6 +11,7 @@ from typing import NoReturn
 
 from quorate.checker.deciding.clock import ALLOWANCE
 from quorate.checker.deciding.inferred import LemmaFinder, Safety, required_of_constants
+from quorate.engines.inference.cores import CoreFinder
 from quorate.engines.inference.search import ENGINE as INFERENCE
 from quorate.errors import EvidenceError
 from quorate.evidence.cores import SuggestedCores
@@ -24,7 +25,7 @@ from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.spec.compiler import CompiledSpec
 from quorate.system import Unknown
 from quorate.system.cpu_time import countdown
-from quorate.system.first_order.solver import Solver, Undecided, Unsatisfiable
+from quorate.system.first_order.solver import Adviser, Solver, Undecided, Unsatisfiable
 from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Sizes, Term, not_
 from quorate.system.first_order.translation import UntranslatableError
 from quorate.system.first_order.windows import is_unbounded
@@ -149,15 +150,13 @@ class AnySizeProver:
     def _imply(self, lemmas: Sequence[Invariant], claim: Invariant) -> bool:
         if any(lemma.formula is claim.formula for lemma in lemmas):
             return True
-        solver = Solver(self.model.first_order.sorts, self.model.fixed)
         formulas = (not_(claim.formula), *(lemma.formula for lemma in lemmas))
-        answer = solver.check(formulas, self.remaining_seconds() / 4, _IMPLICATION_ATTEMPTS)
+        answer = self._solver.check(formulas, self.remaining_seconds() / 4, _IMPLICATION_ATTEMPTS)
         return isinstance(answer, Unsatisfiable)
 
     def _inductive(self, lemmas: Sequence[Invariant]) -> tuple[Invariant, ...]:
         """Houdini: drops lemmas until the rest is inductive."""
-        system = self.model.first_order
-        solver = Solver(system.sorts, self.model.fixed)
+        system, solver = self.model.first_order, self._solver
         while True:
             failed = set[Invariant]()
             for lemma, goal in invariant_goals(system, lemmas):
@@ -165,14 +164,25 @@ class AnySizeProver:
                     seconds = self.remaining_seconds() / 4
                     answer = solver.check(goal.formulas, seconds, _HOUDINI_ATTEMPTS)
                     failed |= set() if isinstance(answer, Unsatisfiable) else {lemma}
-                    self._undecided += (lemma,) if isinstance(answer, Undecided) else ()
+                    self._undecided += (
+                        (lemma,) if isinstance(answer, Undecided) and not answer.sizes else ()
+                    )
             if failed.isdisjoint(lemmas):
                 return tuple(lemmas)
             lemmas = [lemma for lemma in lemmas if lemma not in failed]
 
     @cached_property
     def _checker(self) -> AnySizeChecker:
-        return AnySizeChecker(self.model.first_order, self.model.fixed, suggested=self.suggested)
+        system, fixed = self.model.first_order, self.model.fixed
+        return AnySizeChecker(system, fixed, suggested=self.suggested, adviser=self._adviser)
+
+    @property
+    def _solver(self) -> Solver:
+        return Solver(self.model.first_order.sorts, self.model.fixed, self._adviser)
+
+    @cached_property
+    def _adviser(self) -> Adviser:
+        return CoreFinder(self.model.first_order, self.model.fixed).cores
 
 
 def _distinct(lemmas: Iterable[Invariant]) -> list[Invariant]:

@@ -14,7 +14,7 @@ from quorate.engines.arithmetic.lemmas import LemmaSearch
 from quorate.engines.arithmetic.slots import Slots
 from quorate.engines.arithmetic.templates import NumericVocabulary
 from quorate.engines.contract import Houdini, Remaining
-from quorate.engines.inference.atoms import axioms, constants, formulas, subterms
+from quorate.engines.inference.atoms import axioms, constants, formulas
 from quorate.engines.inference.search import ENGINE, Inference
 from quorate.engines.inference.sets import reading_everything
 from quorate.errors import UnsupportedTermError
@@ -33,6 +33,7 @@ from quorate.system.first_order.terms import (
     Sizes,
     StepInvariant,
     Term,
+    subterms,
 )
 from quorate.workers.race import announce
 

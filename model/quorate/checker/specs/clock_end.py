@@ -10,7 +10,7 @@ from itertools import product
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.specs.model import compiled, sliced
 from quorate.engines.arithmetic.timing import Timing
-from quorate.engines.inference.atoms import formulas_of, subterms
+from quorate.engines.inference.atoms import formulas_of
 from quorate.errors import InputError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.instance import SpecInstance
@@ -124,7 +124,7 @@ def _end_of(spec: CompiledSpec, timing: Timing) -> ClockEnd | None:
 
 def _is_deadline(spec: CompiledSpec, timing: Timing, limit: fo.Term) -> bool:
     """A fixed number may be a horizon in any spec, so no solved condition may rest on one."""
-    numbers = (term.data for term in subterms([limit]) if term.op is fo.Op.LITERAL)
+    numbers = (term.data for term in fo.subterms([limit]) if term.op is fo.Op.LITERAL)
     is_fixed = any(isinstance(number, int) and abs(number) > 1 for number in numbers)
     return timing.counts_from_zero and not (spec.instance.free and is_fixed)
 

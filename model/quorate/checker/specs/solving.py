@@ -32,7 +32,7 @@ from quorate.engines.arithmetic.slots import SLOT
 from quorate.engines.arithmetic.steps import GaveUp
 from quorate.engines.arithmetic.weights import length_of
 from quorate.engines.contract import Remaining
-from quorate.engines.inference.atoms import formulas, subterms
+from quorate.engines.inference.atoms import formulas
 from quorate.spec.compiler.system import RAISES
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.free_constants import FreeConstants, NearMiss
@@ -405,13 +405,13 @@ def _counted_sorts(instance: SpecInstance) -> list[fo.Members]:
     system = race_model(instance).compiled.system
     comparisons = [
         term
-        for term in subterms([system.initial, *formulas(system)])
+        for term in fo.subterms([system.initial, *formulas(system)])
         if term.op in (fo.Op.LESS, fo.Op.EQUAL)
         and any(symbol.name in instance.free.names for symbol in term.symbols)
     ]
     stored = [value for action in system.actions for value in action.updates.values()]
     numbers = (value for value in stored if is_number(value.domain))
-    sums = (term for term in subterms([*comparisons, *numbers]) if term.op is fo.Op.SUM)
+    sums = (term for term in fo.subterms([*comparisons, *numbers]) if term.op is fo.Op.SUM)
     counted = {total.arguments[0].domain for total in sums}
     return [sort for sort in system.sorts if sort in counted and sort != SLOT]
 
@@ -419,7 +419,7 @@ def _counted_sorts(instance: SpecInstance) -> list[fo.Members]:
 def _nonlinear(instance: SpecInstance) -> Iterator[str]:
     """Yield a remark for each product of two free constants."""
     assert instance.free is not None
-    for term in subterms(formulas(race_model(instance).compiled.system)):
+    for term in fo.subterms(formulas(race_model(instance).compiled.system)):
         if term.op in (fo.Op.MULTIPLY, fo.Op.DIVIDE):
             sides = [
                 {s.name for s in side.symbols} & {*instance.free.names} for side in term.arguments

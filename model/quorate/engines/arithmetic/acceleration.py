@@ -7,7 +7,6 @@ not for every guard, so a trace counts only after each repetition has been repla
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.engines.inference.atoms import subterms
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.linear import as_number, cases, is_number
 from quorate.system.first_order.terms import Op, Term
@@ -51,10 +50,10 @@ def _repeated(action: fo.Transition, times: Term) -> fo.Transition:
 
 def _thresholds(action: fo.Transition) -> Iterator[Term]:
     """Yield the terms that would change if the repetitions jumped over `now == deadline`."""
-    for term in subterms([action.guard, *action.updates.values()]):
+    for term in fo.subterms([action.guard, *action.updates.values()]):
         if term.op is Op.EQUAL and is_number(term.arguments[0].domain):
             yield fo.less(*map(as_number, term.arguments))
-            yield from (part for part in subterms([term]) if part.op is Op.DIVIDE)
+            yield from (part for part in fo.subterms([term]) if part.op is Op.DIVIDE)
 
 
 def _same(left: Term, right: Term) -> Term:

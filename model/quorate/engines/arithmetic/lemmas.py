@@ -18,7 +18,7 @@ from quorate.engines.arithmetic.slots import SLOT
 from quorate.engines.arithmetic.steps import GaveUp, Steps, model_of, scope_of
 from quorate.engines.arithmetic.templates import MOST_PREMISES, Candidates, NumericVocabulary
 from quorate.engines.contract import Remaining
-from quorate.engines.inference.atoms import axioms, formulas_of, subterms
+from quorate.engines.inference.atoms import axioms, formulas_of
 from quorate.system import Formula
 from quorate.system.connectives import Not, Or
 from quorate.system.first_order import terms as fo
@@ -187,7 +187,7 @@ class LemmaSearch:
 
     def _pruned(self, lemmas: list[Term]) -> list[Term]:
         """Drop each lemma without which the others remain a proof, from the longest down."""
-        for lemma in sorted(lemmas, key=lambda lemma: -sum(1 for _ in subterms([lemma]))):
+        for lemma in sorted(lemmas, key=lambda lemma: -sum(1 for _ in fo.subterms([lemma]))):
             others = [other for other in lemmas if other is not lemma]
             if all(self._suffice(others, instance) for instance in self._instances.values()):
                 lemmas = others

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Set
 from dataclasses import replace
 from functools import cache
 
-from quorate.engines.inference.atoms import conjuncts, subterms
+from quorate.engines.inference.atoms import conjuncts
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.grounding import TooLarge
 from quorate.system.first_order.terms import Interpretation, Op, Scalar, Symbol, Term
@@ -50,7 +50,7 @@ class Slots:
 
     def _initial(self, initial: Term) -> Term:
         """Give a slot to each number that a collection starts with."""
-        variables = {term for term in subterms([initial]) if term.op is Op.VARIABLE}
+        variables = {term for term in fo.subterms([initial]) if term.op is Op.VARIABLE}
         keys = _compared_with({v for v in variables if v.domain == fo.Numbers()}, initial)
         slots = {key: fo.fresh(SLOT) for key in keys if not key.free}
         formula = _Translation(self._tables, slots)[initial]
@@ -177,7 +177,7 @@ def _keys_in(terms: Iterable[Term]) -> Iterator[Term]:
 
 def _compared_with(variables: Set[Term], root: Term) -> Iterator[Term]:
     """Yield the other side of each equation that has one of the variables on one side."""
-    for term in subterms([root]):
+    for term in fo.subterms([root]):
         if term.op is Op.EQUAL and not variables.isdisjoint(term.arguments):
             yield from (side for side in term.arguments if side not in variables)
 
@@ -187,7 +187,7 @@ def _columns(symbol: Symbol) -> set[Term]:
 
 
 def _keys_of(action: fo.Transition) -> list[Term]:
-    keys = [*_keys_in(subterms([action.guard, *action.updates.values()]))]
+    keys = [*_keys_in(fo.subterms([action.guard, *action.updates.values()]))]
     for symbol, value in action.updates.items():
         keys += _compared_with(_columns(symbol), value)
     return [key for key in dict.fromkeys(keys) if not key.free]

@@ -14,7 +14,7 @@ from functools import cached_property, lru_cache
 from itertools import combinations, combinations_with_replacement, product
 
 from quorate.engines.arithmetic.slots import NUMBER, SLOT
-from quorate.engines.inference.atoms import formulas, formulas_of, subterms
+from quorate.engines.inference.atoms import formulas, formulas_of
 from quorate.engines.inference.instance import is_wide
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Scope
@@ -71,7 +71,7 @@ class NumericVocabulary:
     def comparisons(self) -> list[Linear]:
         """The left side minus the right side of each `<`. An `==` counts in both directions."""
         found = list[Linear]()
-        for term in subterms([*self._properties, *formulas(self._system)]):
+        for term in fo.subterms([*self._properties, *formulas(self._system)]):
             if term.op in (Op.LESS, Op.EQUAL) and is_number(term.arguments[0].domain):
                 for left, right in product(*map(self._cases, term.arguments)):
                     found += [left - right, right - left][: 1 if term.op is Op.LESS else 2]
@@ -95,7 +95,7 @@ class NumericVocabulary:
 
     def quorums(self) -> Iterator[Term]:
         """Yield the comparisons of a count, with other sets in place of the one that is counted."""
-        of_actions = set(subterms(map(self._without_parameters, formulas(self._system))))
+        of_actions = set(fo.subterms(map(self._without_parameters, formulas(self._system))))
         for comparison in self.comparisons:
             for count in filter(of_actions.__contains__, self._counts_in(comparison)):
                 (bound, summand), factor = count.arguments, comparison.factors[count]

@@ -4,7 +4,7 @@ from collections.abc import Container, Hashable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
-from quorate.engines.inference.atoms import conjuncts, formulas, subterms
+from quorate.engines.inference.atoms import conjuncts, formulas
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.linear import is_number
 from quorate.system.first_order.terms import Op, Term
@@ -74,7 +74,7 @@ class Timing:
             self._is_absolute(term)
             and term not in comparisons
             and fo.number(0) not in term.arguments
-            for term in subterms(roots)
+            for term in fo.subterms(roots)
         )
 
     def limits_of(self, action: fo.Transition) -> list[Term]:
@@ -99,7 +99,7 @@ class Timing:
         if self.literals or any(bounded):
             return False
         for _, terms in self._timed_meetings:
-            for term in subterms(terms):
+            for term in fo.subterms(terms):
                 # The divisor in `now % 10` is a duration too.
                 if term.op is Op.DIVIDE and not term.symbols <= {*self.constants}:
                     return False
@@ -185,7 +185,7 @@ class Timing:
 
 
 def _meetings_in(place: str, roots: Iterable[Term]) -> Iterator[_Meeting]:
-    for term in subterms(roots):
+    for term in fo.subterms(roots):
         if term.op in (Op.LESS, Op.EQUAL) and is_number(term.arguments[0].domain):
             yield place, term.arguments
         elif term.op is Op.APPLY:
@@ -209,7 +209,7 @@ def _without_counting(term: Term, counters: Container[fo.Symbol]) -> Term:
 
 
 def _has_product(meeting: _Meeting) -> bool:
-    products = (term for term in subterms(meeting[1]) if term.op is Op.MULTIPLY)
+    products = (term for term in fo.subterms(meeting[1]) if term.op is Op.MULTIPLY)
     return any(all(factor.symbols for factor in term.arguments) for term in products)
 
 

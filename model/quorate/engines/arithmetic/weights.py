@@ -12,7 +12,6 @@ from itertools import islice, pairwise, product
 
 from quorate.engines.arithmetic.races import Race, RaceSearch
 from quorate.engines.arithmetic.regions import Call, Region
-from quorate.engines.inference.atoms import subterms
 from quorate.system import Formula
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import rows, successor, value_at
@@ -150,7 +149,7 @@ def _in_order_of_use(
 
 def _stores(update: Term, member: Term) -> bool:
     """Whether an update has the member as a value, or in two positions, as in `votes[n] = {n}`."""
-    users = [term for term in subterms([update]) if member in term.arguments]
+    users = [term for term in fo.subterms([update]) if member in term.arguments]
     positions = {term for term in users if term.op is Op.EQUAL and term.free}
     is_value = any(term.op not in (Op.APPLY, Op.EQUAL) for term in users)
     return update is member or is_value or len(positions) > 1

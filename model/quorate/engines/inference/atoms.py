@@ -18,6 +18,7 @@ from quorate.system.first_order.terms import (
     Symbol,
     Term,
     Truth,
+    subterms,
 )
 from quorate.system.first_order.translation import within
 
@@ -68,6 +69,13 @@ class Cube:
         return stages
 
     @property
+    def is_padded(self) -> bool:
+        """Whether a variable is only compared with others. Such a cube says that there are further
+        members, and often holds just because a small instance has too few."""
+        about_state = (literal for literal in self.literals if literal.atom.formula.symbols)
+        return bool(self.domains.keys() - {x for literal in about_state for x in literal.variables})
+
+    @property
     def cost(self) -> tuple[int, int]:
         atoms = sum(literal.atom.cost for literal in self.literals)
         return len(self.literals), atoms + len(self.domains)
@@ -86,24 +94,20 @@ class Cube:
         return clause
 
 
+def as_atom(formula: Term, cost: int = 1) -> Atom:
+    """The atom of a formula or its negation, with canonical names for the free variables."""
+    formula = formula.arguments[0] if formula.op is Op.NOT else formula
+    names = {v: fo.variable(f"#{n}", v.domain) for n, v in enumerate(fo.free_in_order(formula))}
+    return Atom(fo.substituted(formula, names), tuple(names.values()), cost)
+
+
 def violation(invariant: Term) -> Cube:
     """The cube whose lemma is the closed formula."""
     while invariant.op is Op.FORALL and isinstance(invariant.arguments[0].domain, Members):
         bound, body = invariant.arguments
         invariant = fo.substituted(body, {bound: fo.fresh(bound.domain)})
-    atom = Atom(invariant, _free(invariant))
+    atom = Atom(invariant, fo.free_in_order(invariant))
     return Cube((Literal(atom, tuple(range(len(atom.parameters))), False),))
-
-
-def subterms(roots: Iterable[Term]) -> Iterator[Term]:
-    """Yields each subterm once, in the order of the text."""
-    seen, stack = set[Term](), list(roots)[::-1]
-    while stack:
-        term = stack.pop()
-        if term not in seen:
-            seen.add(term)
-            yield term
-            stack += reversed(term.arguments)
 
 
 def constants(roots: Iterable[Term]) -> list[Term]:
@@ -138,6 +142,18 @@ def axioms(system: FirstOrderSystem) -> list[Term]:
     """What the start says about the constants."""
     changing = {symbol for action in system.actions for symbol in action.updates}
     return [part for part in conjuncts(system.initial) if part.symbols.isdisjoint(changing)]
+
+
+def total_orders(system: FirstOrderSystem) -> Iterator[Symbol]:
+    """The relations of which an axiom says that they hold one way or the other, like `<=`."""
+    for axiom in axioms(system):
+        for symbol in axiom.symbols:
+            if len(symbol.arguments) == 2 and len(set(symbol.arguments)) == 1:
+                x, y = map(fo.fresh, symbol.arguments)
+                if symbol.result == Truth() and axiom is fo.closed(
+                    fo.or_(symbol(x, y), symbol(y, x))
+                ):
+                    yield symbol
 
 
 class Vocabulary:
@@ -176,16 +192,14 @@ class Vocabulary:
         formula = fo.and_(*map(fo.not_, absent[::-1]), formula)
         formula = fo.substituted(formula, {}, {s: fo.fresh(s.result) for s in inputs})
         formula = _over_all_integers(self._within_lists(formula))
-        free = _free(formula)
+        free = fo.free_in_order(formula)
         if len(free) > _MOST_PARAMETERS and cost:
             return
         for cases in product(*(_cases(variable.domain) for variable in free)):
             case = fo.substituted(formula, dict(zip(free, cases, strict=True)))
-            case = case.arguments[0] if case.op is Op.NOT else case
-            names = {v: fo.variable(f"#{n}", v.domain) for n, v in enumerate(_free(case))}
-            case = fo.substituted(case, names)
             if case.op is not Op.LITERAL:
-                self._atoms.setdefault(case, Atom(case, tuple(names.values()), cost))
+                atom = as_atom(case, cost)
+                self._atoms.setdefault(atom.formula, atom)
 
     def _within_lists(self, formula: Term) -> Term:
         """Add the condition that each list item which the formula reads exists."""
@@ -201,7 +215,7 @@ class Vocabulary:
         applied = [_applied(symbol) for symbol in self._system.variables]
         domains: dict[Domain, None] = dict.fromkeys(self._system.sorts)
         for symbol in self._system.variables:
-            numbers = (_inner(domain) for domain in symbol.arguments if _is_number(domain))
+            numbers = (inner(domain) for domain in symbol.arguments if _is_number(domain))
             domains |= dict.fromkeys(Numbers() if fo.is_infinite(d) else d for d in numbers)
         for term in applied:
             if isinstance(term.domain, Truth):
@@ -214,7 +228,7 @@ class Vocabulary:
         self._plain = tuple(self._atoms.values())
         for domain in domains:
             self._compare(fo.fresh(domain), fo.fresh(domain))
-        values = [t for t in applied if isinstance(_inner(t.domain), Members | Numbers)]
+        values = [t for t in applied if isinstance(inner(t.domain), Members | Numbers)]
         literals = constants([*self._terms, self._system.initial])
         literals += [fo.number(0)] if Numbers() in domains else []
         variables = [fo.fresh(domain) for domain in domains]
@@ -258,15 +272,15 @@ class Vocabulary:
                 if (allowed := _guard_about(member, fact, action)) is not fo.TRUE:
                     parts = (fo.or_(fact, allowed) if x is fact else x for x in body.arguments)
                     wider = fo.bind(binder.op, member, fo.rebuilt(body, tuple(parts)))
-                    self._add(_replaced(condition, binder, wider), 1)
+                    self._add(replaced(condition, binder, wider), 1)
 
     def _is_atomic(self, term: Term) -> bool:
         is_formula = isinstance(term.domain, Truth) and not term.symbols.isdisjoint(self._state)
         return is_formula and term.op not in (Op.AND, Op.OR, Op.NOT, Op.IF)
 
     def _compare(self, left: Term, right: Term) -> None:
-        domain = _inner(left.domain)
-        if domain != _inner(right.domain) and not (_is_number(domain) and _is_number(right.domain)):
+        domain = inner(left.domain)
+        if domain != inner(right.domain) and not (_is_number(domain) and _is_number(right.domain)):
             return
         cost = int(bool(left.symbols and right.symbols))
         if left.data in self._lengths and right.op is Op.LITERAL and right.data:
@@ -310,7 +324,7 @@ class Vocabulary:
                 if member.domain == bound.domain and formula.symbols & self._changing:
                     condition = fo.substituted(formula, {member: bound})
                     counted = fo.bind(Op.SUM, bound, fo.if_(condition, *body.arguments[1:]))
-                    self._add(_replaced(comparison, total, counted), 2)
+                    self._add(replaced(comparison, total, counted), 2)
 
     def _sets(self, atoms: Iterable[Atom]) -> Iterator[tuple[Term, Term]]:
         """Each atom as a condition on each of its parameters that is a member of a sort."""
@@ -337,7 +351,7 @@ class Vocabulary:
         for member, formula in sets:
             self._add(fo.bind(Op.EXISTS, member, formula), 3)
             self._add(fo.bind(Op.FORALL, member, formula), 3)
-            for other in _free(formula):
+            for other in fo.free_in_order(formula):
                 if other is not member and isinstance(other.domain, Members):
                     self._add(fo.bind(Op.EXISTS, member, fo.bind(Op.EXISTS, other, formula)), 3)
         for (member, formula), (other, second) in permutations(sets, 2):
@@ -390,7 +404,7 @@ def _lengths(system: FirstOrderSystem) -> dict[Symbol, Symbol]:
 
 def _over_all_integers(formula: Term) -> Term:
     """Let positions range over all integers, so that one variable can be a position and a key."""
-    for variable in _free(formula):
+    for variable in fo.free_in_order(formula):
         if isinstance(variable.domain, Numbers) and fo.is_infinite(variable.domain):
             number = fo.fresh(Numbers())
             renamed = fo.substituted(formula, {variable: number})
@@ -442,10 +456,6 @@ def _guard_about(member: Term, fact: Term, action: fo.Transition) -> Term:
     return fo.and_(*(part for part in own if part.symbols.isdisjoint(action.parameters)))
 
 
-def _free(term: Term) -> tuple[Term, ...]:
-    return tuple(t for t in subterms([term]) if t in term.free)
-
-
 def _symbols(term: Term) -> Iterable[Symbol]:
     return dict.fromkeys(t.data for t in subterms([term]) if t.op is Op.APPLY)
 
@@ -470,12 +480,12 @@ def _at_other_position(item: Term) -> Term:
     return fo.substituted(item, {item.arguments[-1]: fo.fresh(item.arguments[-1].domain)})
 
 
-def _inner(domain: Domain) -> Domain:
+def inner(domain: Domain) -> Domain:
     return domain.inner if isinstance(domain, Maybe) else domain
 
 
 def _is_number(domain: Domain) -> bool:
-    return isinstance(_inner(domain), Numbers)
+    return isinstance(inner(domain), Numbers)
 
 
 def _is_none(term: Term) -> Term:
@@ -514,10 +524,10 @@ def _cases(domain: Domain) -> list[Term]:
             return [fo.fresh(domain)]
 
 
-def _replaced(term: Term, old: Term, new: Term) -> Term:
-    """Outside binders."""
+def replaced(term: Term, old: Term, new: Term) -> Term:
+    """The term with `new` in the place of `old`, except under binders."""
     if term is old:
         return new
     if not term.height or term.op in fo.BINDERS:
         return term
-    return fo.rebuilt(term, tuple(_replaced(argument, old, new) for argument in term.arguments))
+    return fo.rebuilt(term, tuple(replaced(argument, old, new) for argument in term.arguments))

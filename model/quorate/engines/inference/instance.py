@@ -5,16 +5,14 @@ thousands of atoms, which would take too long by way of z3.
 """
 
 import operator
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property, reduce
-from itertools import combinations, product
+from functools import reduce
+from itertools import product
 from typing import Any
 
-lazy from pysat.solvers import Glucose4
-
-from quorate.engines.aig import FALSE, TRUE, Aig, Signal, dimacs
-from quorate.engines.inference.atoms import Atom, Cube, constants, formulas
+from quorate.engines.aig import FALSE, TRUE, Aig, Signal
+from quorate.engines.inference.atoms import Atom, conjuncts, constants, formulas, total_orders
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import (
     Domain,
@@ -25,7 +23,6 @@ from quorate.system.first_order.terms import (
     Op,
     Scalar,
     Sizes,
-    StepInvariant,
     Symbol,
     Term,
     Truth,
@@ -64,6 +61,10 @@ def is_wide(domain: Domain) -> bool:
             return low is None or high is None or high - low > _WIDEST
         case _:
             return False
+
+
+class OutOfTime(Exception):
+    """Raised by an instance's `spend`."""
 
 
 class TooLarge(Exception):
@@ -175,6 +176,8 @@ class Step:
     entries: tuple[tuple[Signal, ...], ...]
     guard: Signal
     writes: Mapping[Signal, Signal]
+    messages: Sequence[tuple[Signal, Sequence[Signal]]] = ()
+    """If the action receives a message: for each one, whether it was sent, and its inputs."""
 
 
 class Instance:
@@ -196,8 +199,14 @@ class Instance:
         self._elements: dict[Domain, range] = {}
         self.element_values: list[Scalar] = []
         self._signals: dict[Atom, Mapping[tuple[int, ...], Signal]] = {}
-        self.now = Frame(self, self._declared(system.variables))
-        self.state = _groups(self.now.tables)
+        # Every total order is the natural one, apart from the names of the members.
+        orders = {
+            order: {(x, y): {x <= y: TRUE} for x, y in product(*map(self.values, order.arguments))}
+            for order in total_orders(system)
+        }
+        self._named.update(order.arguments[0] for order in orders)
+        tables = self.declared(symbol for symbol in system.variables if symbol not in orders)
+        self.now, self.state = Frame(self, {**tables, **orders}), groups(tables)
         self.latches = [signal for group in self.state for signal in group if not signal & 1]
         self.initial = self.now.holds(system.initial, {})
         self.steps = [self._step(action) for action in system.actions]
@@ -241,7 +250,7 @@ class Instance:
         values = map(self.element_values.__getitem__, elements)
         return frame.holds(atom.formula, dict(zip(atom.parameters, values, strict=True)))
 
-    def _declared(self, symbols: Iterable[Symbol]) -> Tables:
+    def declared(self, symbols: Iterable[Symbol]) -> Tables:
         def cases(domain: Domain) -> Cases:
             if self.graph.size > _MOST_TERMS:
                 raise TooLarge
@@ -255,7 +264,7 @@ class Instance:
         }
 
     def _step(self, action: fo.Transition) -> Step:
-        inputs = self._declared(action.parameters)
+        inputs = self.declared(action.parameters)
         frame = Frame(self, {**self.now.tables, **inputs})
         guard, writes = frame.holds(action.guard, {}), {}
         for symbol, update in action.updates.items():
@@ -269,7 +278,29 @@ class Instance:
                         writes[latch] = cases.get(value, FALSE)
         scalars = {symbol: table for symbol, table in inputs.items() if not symbol.arguments}
         tables = {symbol: table for symbol, table in inputs.items() if symbol.arguments}
-        return Step(action.name, frame, _groups(scalars), _groups(tables), guard, writes)
+        messages = self._messages(action, scalars)
+        return Step(action.name, frame, groups(scalars), groups(tables), guard, writes, messages)
+
+    def _messages(self, action: fo.Transition, inputs: Tables) -> list[tuple[Signal, list[Signal]]]:
+        """The rows of the widest relation in which the guard requires distinct parameters to be."""
+        reads = [
+            read
+            for read in conjuncts(action.guard)
+            if read.op is Op.APPLY and read.data in self.now.tables
+            if 1 < len(read.arguments) == len({x.data for x in read.arguments} & inputs.keys())
+        ]
+        if not reads:
+            return []
+        read = max(reads, key=lambda read: len(read.arguments))
+        fields = [inputs[field.data][()] for field in read.arguments]
+        return [
+            (
+                is_sent.get(True, FALSE),
+                [field[value] for field, value in zip(fields, row, strict=True)],
+            )
+            for row, is_sent in self.now.tables[read.data].items()
+            if all(value in field for field, value in zip(fields, row, strict=True))
+        ]
 
     def _stays_inside(self, symbol: Symbol, update: Term, frame: Frame) -> Signal:
         """Whether a step adds no item to a set that is just beyond the numbers of the instance."""
@@ -286,153 +317,5 @@ class Instance:
         return self.graph.any(added) ^ 1
 
 
-def _groups(tables: Tables) -> tuple[tuple[Signal, ...], ...]:
+def groups(tables: Tables) -> tuple[tuple[Signal, ...], ...]:
     return tuple(tuple(cases.values()) for table in tables.values() for cases in table.values())
-
-
-class Solver:
-    """Asks about the initial states and the steps of an instance."""
-
-    def __init__(self, instance: Instance) -> None:
-        self._instance, self._graph = instance, instance.graph
-        self._sat = Glucose4(bootstrap_with=[[dimacs(TRUE)]])
-        self._loaded: set[Signal] = set()
-        self._assumed: dict[Cube, int] = {}
-        self._violated: dict[tuple[Cube, Frame], Signal] = {}
-        self._never_initial: set[int] = set()
-        self._model: Sequence[int] = ()
-        for group in instance.state:
-            self._exactly_one(group)
-
-    def initial_state(self, preferred: Sequence[Signal]) -> State | None:
-        """One in which as many of the signals are true as is easy to see."""
-        wanted = [x for x in map(dimacs, preferred) if x not in self._never_initial]
-        while not self._solve([self._literal(self._instance.initial), *wanted]):
-            core = set(self._sat.get_core() or ()).intersection(wanted)
-            if not core:
-                return None
-            if len(core) == 1:
-                self._never_initial |= core
-            wanted.remove(next(literal for literal in reversed(wanted) if literal in core))
-        return self.before
-
-    def starts_in(self, cube: Cube) -> bool:
-        signals = (self._instance.initial, self._violation(cube, self._instance.now))
-        return self._solve([*map(self._literal, signals)])
-
-    def support(self, goal: Cube | StepInvariant, lemmas: Sequence[Cube]) -> list[Cube] | None:
-        """The lemmas that keep every step from breaking the goal. Returns None if all of them
-        together do not suffice; `before` and `after` are then such a step."""
-        graph, (selectors, _, later) = self._graph, self._transition
-        if isinstance(goal, Cube):
-            broken = graph.both(graph.any(selectors), self._violation(goal, later))
-        else:
-            broken = graph.any(
-                graph.both(selector, step.frame.holds(goal.formulas[step.name], {}) ^ 1)
-                for selector, step in zip(selectors, self._instance.steps, strict=True)
-                if step.name in goal.formulas
-            )
-        if self._solve([self._literal(broken), *map(self._assumption, lemmas)]):
-            return None
-        core = set(self._sat.get_core() or ())
-        return [lemma for lemma in lemmas if self._assumed[lemma] in core]
-
-    @property
-    def before(self) -> State:
-        return frozenset(latch for latch in self._instance.latches if self._is_true(latch))
-
-    @property
-    def after(self) -> State:
-        return frozenset(latch for latch, new in self._transition[1].items() if self._is_true(new))
-
-    def _is_true(self, signal: Signal) -> bool:
-        return self._model[signal // 2] == dimacs(signal)
-
-    @cached_property
-    def _transition(self) -> tuple[list[Signal], Mapping[Signal, Signal], Frame]:
-        """The signals that choose an action, the next values of the latches, and the next state."""
-        instance, graph = self._instance, self._graph
-        selectors = [graph.free() for _ in instance.steps]
-        self._exactly_one([*selectors, graph.free()])
-        later = {latch: latch for latch in instance.latches}
-        for selector, step in zip(selectors, instance.steps, strict=True):
-            self._add([selector ^ 1, step.guard])
-            for group in (*step.scalars, *step.entries):
-                self._exactly_one(group)
-            for latch, value in step.writes.items():
-                later[latch] = graph.ite(selector, value, later[latch])
-        for signal in later.values():
-            self._literal(signal)
-        signals = [signal for group in _groups(instance.now.tables) for signal in group]
-        images = dict(zip(signals, graph.substituted(signals, later), strict=True))
-        tables = {
-            symbol: {row: {v: images[s] for v, s in cases.items()} for row, cases in table.items()}
-            for symbol, table in instance.now.tables.items()
-        }
-        return selectors, later, Frame(instance, tables)
-
-    def _assumption(self, lemma: Cube) -> int:
-        if lemma not in self._assumed:
-            switch = self._graph.free()
-            for signals in self._ground(lemma, self._instance.now, symmetric=False):
-                self._add([switch ^ 1, *(signal ^ 1 for signal in signals)])
-            self._add([switch, TRUE])
-            self._assumed[lemma] = dimacs(switch)
-        return self._assumed[lemma]
-
-    def _violation(self, cube: Cube, frame: Frame) -> Signal:
-        if (cube, frame) not in self._violated:
-            cubes = self._ground(cube, frame, symmetric=True)
-            self._violated[cube, frame] = self._graph.any(map(self._graph.all, cubes))
-        return self._violated[cube, frame]
-
-    def _ground(self, cube: Cube, frame: Frame, symmetric: bool) -> Iterator[list[Signal]]:
-        """The instances of the cube; only one of those that are `symmetric` to each other."""
-        instance, domains = self._instance, list(cube.domains.items())
-
-        def extended(chosen: dict[int, int], signals: list[Signal]) -> Iterator[list[Signal]]:
-            for atom, variables, positive in cube.stages[len(chosen)]:
-                signal = instance.signal(atom, map(chosen.__getitem__, variables), frame)
-                signals = [*signals, signal ^ (not positive)]
-            if FALSE in signals:
-                return
-            if len(chosen) == len(domains):
-                yield signals
-                return
-            variable, domain = domains[len(chosen)]
-            elements = instance.elements(domain)
-            if symmetric and instance.is_symmetric(domain):
-                elements = elements[: len(set(chosen.values()).intersection(elements)) + 1]
-            for element in elements:
-                yield from extended({**chosen, variable: element}, signals)
-
-        return extended({}, [])
-
-    def _exactly_one(self, signals: Sequence[Signal]) -> None:
-        self._add(signals)
-        for first, second in combinations(signals, 2):
-            self._add([first ^ 1, second ^ 1])
-
-    def _add(self, clause: Iterable[Signal]) -> None:
-        self._sat.add_clause([*map(self._literal, clause)])
-
-    def _literal(self, signal: Signal) -> int:
-        if signal & ~1 not in self._loaded:
-            add = self._sat.add_clause
-            for signals in self._graph.new_gates([signal], self._loaded):
-                gate, left, right = map(dimacs, signals)
-                add([-gate, left])
-                add([-gate, right])
-                add([gate, -left, -right])
-            self._loaded.add(signal & ~1)
-        return dimacs(signal)
-
-    def _solve(self, assumptions: list[int]) -> bool:
-        answer: bool | None = None
-        while answer is None:
-            self._instance.spend()
-            self._sat.conf_budget(5000)
-            answer = self._sat.solve_limited(assumptions)
-        if answer:
-            self._model = self._sat.get_model()
-        return answer

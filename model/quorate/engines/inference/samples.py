@@ -1,15 +1,17 @@
 """States of an instance from random runs. Thousands are simulated and searched at once: each bit of
 an integer, its lane, belongs to one state."""
 
-from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import cached_property, reduce
+from collections import Counter, defaultdict
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence, Set
+from functools import cached_property, partial, reduce
+from itertools import chain
 from operator import or_
 from random import Random
 
 from quorate.engines.aig import FALSE, TRUE, Aig, Gate, Signal
 from quorate.engines.inference.atoms import Atom, Cube
 from quorate.engines.inference.instance import Instance, State, Step
+from quorate.system.first_order.terms import Domain, Members, Numbers
 
 type Lanes = int
 type Values = dict[Signal, Lanes]
@@ -27,10 +29,13 @@ def with_negations(latches: Mapping[Signal, Lanes], everywhere: Lanes) -> Values
 
 
 class Samples:
-    """`count` states of an instance, as the lanes in which each latch is true."""
+    """`count` states of an instance, as the lanes in which each latch is true. If they come from
+    so many `runs`, a run's next state is that many lanes further."""
 
-    def __init__(self, instance: Instance, latches: Mapping[Signal, Lanes], count: int) -> None:
-        self.instance, self.latches, self.count = instance, latches, count
+    def __init__(
+        self, instance: Instance, latches: Mapping[Signal, Lanes], count: int, runs: int = 0
+    ) -> None:
+        self.instance, self.latches, self.count, self._runs = instance, latches, count, runs
         self._everywhere = (1 << count) - 1
         self._tables: dict[Atom, Mapping[tuple[int, ...], Lanes]] = {}
 
@@ -52,6 +57,12 @@ class Samples:
             evaluate(gates, values, self._everywhere)
             self._tables[atom] = {row: values[signal] for row, signal in signals.items()}
         return self._tables[atom]
+
+    def changes(self, atom: Atom) -> tuple[bool, bool]:
+        """Whether the atom ever becomes true in a run, and whether it ever becomes false."""
+        has_next = self._everywhere >> self._runs
+        steps = [(lanes & has_next, lanes >> self._runs) for lanes in self.table(atom).values()]
+        return any(new & ~old for old, new in steps), any(old & ~new for old, new in steps)
 
     def state(self, lanes: Lanes) -> State:
         """The state in the first of the lanes."""
@@ -115,19 +126,27 @@ class _Action:
         self._tries = 1 + min(3 * len(step.scalars), 8)
         if step.entries:
             self._tries += 6
+        fields = {signal for _, signals in step.messages for signal in signals}
+        self._fields = {n for n, group in enumerate(groups) if fields.intersection(group)}
 
-    def possible(self, values: Values, wanted: Lanes, random: Random) -> Lanes:
-        """Sets the inputs, and returns the lanes of `wanted` in which the guard then holds."""
+    def possible(self, values: Values, wanted: Lanes, random: Random, barred: Set[Signal]) -> Lanes:
+        """Sets the inputs, and returns the lanes of `wanted` in which the guard then holds. The
+        `barred` inputs, which are the last of their groups, stay false."""
         everywhere = values[TRUE]
         redrawn = [everywhere] * len(self._groups)
         # Sets that are drawn evenly are hardly ever small or large.
         width = everywhere.bit_length()
         skewed, large = random.getrandbits(width), random.getrandbits(width)
         for attempt in range(self._tries):
-            for place, (group, lanes) in enumerate(zip(self._groups, redrawn, strict=True)):
-                if lanes:
-                    kept = everywhere ^ lanes
-                    parts = _split(lanes, len(group), random)
+            received = reduce(or_, (redrawn[place] for place in self._fields), 0)
+            message = self._message(values, received, random) if received else {}
+            for place, group in enumerate(self._groups):
+                if lanes := received if place in self._fields else redrawn[place]:
+                    kept, choices = everywhere ^ lanes, len(set(group) - barred)
+                    if place in self._fields:
+                        parts = [message.get(signal, 0) for signal in group]
+                    else:
+                        parts = _split(lanes, choices, random) + [0] * (len(group) - choices)
                     if not attempt and len(group) == 2 and place < len(self.step.entries):
                         biased = skewed & (random.getrandbits(width) | random.getrandbits(width))
                         member = parts[1] & ~biased | biased & large
@@ -145,6 +164,19 @@ class _Action:
                     redrawn[place] |= false
         return wanted & values[self.step.guard]
 
+    def _message(self, values: Values, lanes: Lanes, random: Random) -> Values:
+        """Inputs for a message that was sent. Guessing its fields would rarely hit one."""
+        messages, inputs = [*self.step.messages], defaultdict[Signal, Lanes](int)
+        random.shuffle(messages)
+        for is_sent, signals in messages:
+            if picked := lanes & values[is_sent]:
+                lanes ^= picked
+                for signal in signals:
+                    inputs[signal] |= picked
+        for signal in messages[0][1]:
+            inputs[signal] |= lanes
+        return inputs
+
 
 class Simulator:
     def __init__(self, instance: Instance, random: Random) -> None:
@@ -154,31 +186,86 @@ class Simulator:
     def run(self, starts: Sequence[State], width: int, rounds: int) -> Samples:
         """Simulates `width` runs, a multiple of 8. A round tries every action, and is sampled
         once."""
-        random, everywhere = self._random, (1 << width) - 1
+        return self._sampled(starts, width, partial(self._plain_rounds, width, rounds))
+
+    def climb(self, starts: Sequence[State], width: int, ordered: Container[Domain]) -> Samples:
+        """Simulates runs that try the members of the `ordered` sorts one after another. An ordinary
+        run soon picks the highest ballot, after which little happens in the lower ones."""
+        return self._sampled(starts, width, partial(self._climbing_rounds, width, ordered))
+
+    def _plain_rounds(self, width: int, rounds: int, values: Values) -> Iterator[None]:
+        random = self._random
+        # Each run has actions that it takes rarely, or those that reset the state would dominate.
+        actions = [(action, random.getrandbits(width)) for action in self._actions]
+        for _ in range(rounds):
+            random.shuffle(actions)
+            for action, frequent in actions:
+                rarely = random.getrandbits(width) & random.getrandbits(width)
+                self._take(
+                    action, values, random.getrandbits(width) & (frequent | rarely), set(), {}
+                )
+            yield
+
+    def _climbing_rounds(
+        self, width: int, ordered: Container[Domain], values: Values
+    ) -> Iterator[None]:
+        instance, random = self._instance, self._random
+        members = {
+            signal: (symbol.result, member)
+            for step in instance.steps
+            for symbol, table in step.frame.tables.items()
+            if isinstance(symbol.result, Members | Numbers) and not symbol.arguments
+            if symbol not in instance.now.tables
+            for member, signal in table[()].items()
+        }
+        ranks = {signal: rank for signal, (sort, rank) in members.items() if sort in ordered}
+
+        def most_runs() -> Lanes:
+            return random.getrandbits(width) | random.getrandbits(width)
+
+        for highest in sorted(set(ranks.values())) or [0]:
+            barred = {signal for signal, rank in ranks.items() if rank > highest}
+            actions = [(action, most_runs()) for action in self._actions]
+            active = {member: most_runs() for member in dict.fromkeys(members.values())}
+            idle = {signal: ~active[member] for signal, member in members.items()}
+            for number in range(1, 4 * (4 + max(instance.sizes.values())) + 1):
+                for action, allowed in random.sample(actions, len(actions)):
+                    self._take(action, values, allowed & most_runs(), barred, idle)
+                if number % 4 == 0:
+                    yield
+
+    def _take(
+        self, action: _Action, values: Values, wanted: Lanes, barred: Set[Signal], idle: Values
+    ) -> None:
+        taken = action.possible(values, wanted, self._random, barred)
+        for signal in idle.keys() & chain(*action.step.scalars):
+            taken &= ~(values[signal] & idle[signal])
+        if taken:
+            evaluate(action.writes, values, values[TRUE])
+            writes = action.step.writes.items()
+            for latch, flip in [(x, (values[x] ^ values[y]) & taken) for x, y in writes]:
+                values[latch] ^= flip
+                values[latch + 1] ^= flip
+
+    def _sampled(
+        self, starts: Sequence[State], width: int, rounds: Callable[[Values], Iterator[None]]
+    ) -> Samples:
+        """The starts, and the states whenever `rounds` yields."""
         latches = dict.fromkeys(self._instance.latches, 0)
         for state, lanes in zip(starts, _shares(len(starts), width), strict=False):
             for latch in state:
                 latches[latch] |= lanes
-        values = with_negations(latches, everywhere)
-        sampled = {latch: [lanes.to_bytes(width // 8)] for latch, lanes in latches.items()}
-        # Each run has actions that it takes rarely, or those that reset the state would dominate.
-        actions = [(action, random.getrandbits(width)) for action in self._actions]
-        for _ in range(rounds):
+        values, count = with_negations(latches, (1 << width) - 1), 0
+        sampled: dict[Signal, list[bytes]] = {latch: [] for latch in latches}
+        for _ in chain([None], rounds(values)):
             self._instance.spend()
-            random.shuffle(actions)
-            for action, frequent in actions:
-                rarely = random.getrandbits(width) & random.getrandbits(width)
-                wanted = random.getrandbits(width) & (frequent | rarely)
-                if taken := action.possible(values, wanted, random):
-                    evaluate(action.writes, values, everywhere)
-                    writes = action.step.writes.items()
-                    for latch, flip in [(x, (values[x] ^ values[y]) & taken) for x, y in writes]:
-                        values[latch] ^= flip
-                        values[latch + 1] ^= flip
+            count += width
             for latch, parts in sampled.items():
-                parts.append(values[latch].to_bytes(width // 8))
-        joined = {latch: int.from_bytes(b"".join(parts)) for latch, parts in sampled.items()}
-        return Samples(self._instance, joined, width * (rounds + 1))
+                parts.append(values[latch].to_bytes(width // 8, "little"))
+        joined = {
+            latch: int.from_bytes(b"".join(parts), "little") for latch, parts in sampled.items()
+        }
+        return Samples(self._instance, joined, count, width)
 
 
 def bits(mask: int) -> Iterator[int]:

@@ -6,10 +6,12 @@ counts as reachable: runs from the step become samples, and the lemmas that they
 Short clauses tend to hold for every size, but nothing here proves that.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from itertools import count, islice
+from functools import cached_property, partial
+from itertools import chain, combinations, count, islice
 from random import Random
+from typing import NamedTuple
 
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import (
@@ -19,13 +21,16 @@ from quorate.engines.inference.atoms import (
     axioms,
     formulas,
     formulas_of,
-    subterms,
     violation,
 )
-from quorate.engines.inference.instance import Instance, Solver, State, TooLarge, is_wide
+from quorate.engines.inference.instance import Instance, OutOfTime, State, TooLarge, is_wide
+from quorate.engines.inference.layers import SHAPES, Layer, layers_and_guesses
+from quorate.engines.inference.quorums import Quorums, Shape
 from quorate.engines.inference.samples import Lanes, Samples, Simulator
 from quorate.engines.inference.separation import Separator
+from quorate.engines.inference.solver import Solver
 from quorate.system.first_order.terms import (
+    Domain,
     FirstOrderSystem,
     Invariant,
     Members,
@@ -33,6 +38,7 @@ from quorate.system.first_order.terms import (
     Sizes,
     StepInvariant,
     Term,
+    subterms,
 )
 
 ENGINE = "inference"
@@ -46,14 +52,19 @@ _MOST_SIMULATIONS = 12
 """Of one instance. They are what takes memory."""
 
 
-class _OutOfTime(Exception):
-    pass
+class _Plan(NamedTuple):
+    """What an attempt searches: kinds of lemma, and the instances that each stage adds. It starts
+    with the `guesses`, and never prunes them."""
+
+    layers: Sequence[Layer]
+    stages: Sequence[Iterable[_Size]]
+    guesses: Sequence[Cube] = ()
 
 
 class _Size:
-    """An instance with its solver and its samples."""
+    """An instance with its solver and its samples. The first runs climb the `ballots`, if any."""
 
-    def __init__(self, instance: Instance) -> None:
+    def __init__(self, instance: Instance, ballots: Collection[Domain] = ()) -> None:
         random = Random(0)
         self.instance, self.solver = instance, Solver(instance)
         self.simulator = Simulator(instance, random)
@@ -66,7 +77,11 @@ class _Size:
                 break
             starts[start] = None
         self.starts = list(starts)
-        self.samples = [self.simulator.run(self.starts, _RUNS, _ROUNDS)] if starts else []
+        self.samples: list[Samples] = []
+        if starts and ballots:
+            self.samples.append(self.simulator.climb(self.starts, _RUNS, ballots))
+        elif starts:
+            self.samples.append(self.simulator.run(self.starts, _RUNS, _ROUNDS))
 
 
 class Inference:
@@ -80,9 +95,10 @@ class Inference:
         self, system: FirstOrderSystem, properties: Iterable[Invariant | StepInvariant]
     ) -> None:
         self.system, self._vocabulary = system, Vocabulary(system, formulas_of(properties))
+        self.quorums = Quorums(system)
         self.axioms = [*map(violation, axioms(system))]
         self.lemmas = [*self.axioms, *(violation(lemma.formula) for lemma in system.lemmas)]
-        self._sizes: dict[tuple[int, ...], _Size] = {}
+        self._sizes: dict[Hashable, _Size] = {}
         self._remaining_seconds: Remaining = float
 
     def proposals(
@@ -99,12 +115,14 @@ class Inference:
         self._remaining_seconds = remaining_seconds
         goal = violation(claim.formula) if isinstance(claim, Invariant) else claim
         stages, proposed = self._stages(fixed, smallest), set[frozenset[Term]]()
-        attempts: dict[tuple[int, int], _Attempt] = {}
-        with suppress(_OutOfTime, TooLarge):
+        plans = [partial(self._layered_plan, fixed, smallest)]
+        plans += (partial(self._plain_plan, stages, *kind) for kind in self._attempts)
+        attempts: dict[Callable[[], _Plan], _Attempt] = {}
+        with suppress(OutOfTime, TooLarge):
             for turn in islice(count(1), turns):
-                for kind in self._attempts:
-                    attempt = attempts[kind] = attempts.get(kind) or _Attempt(self, goal, *kind)
-                    while attempt.proves(stages, turn * _TURN):
+                for plan in plans:
+                    attempt = attempts[plan] = attempts.get(plan) or _Attempt(self, goal, plan())
+                    while attempt.proves(turn * _TURN):
                         needed = attempt.pruned()
                         self.lemmas = list(dict.fromkeys([*self.lemmas, *needed]))
                         lemmas = dict.fromkeys(c.lemma for c in needed if c is not goal)
@@ -117,20 +135,46 @@ class Inference:
                 if all(attempt.is_over for attempt in attempts.values()):
                     return
 
+    def _plain_plan(self, stages: list[list[tuple[int, ...]]], level: int, longest: int) -> _Plan:
+        return _Plan([Layer(self.atoms(level), longest)], [map(self._size, x) for x in stages])
+
+    def _layered_plan(self, fixed: Sizes, smallest: int) -> _Plan:
+        """A plan for protocols like Paxos. For others, it has no stages."""
+
+        def size(system: FirstOrderSystem, shape: Shape) -> _Size:
+            sizes = {name: max(n, smallest) for name, n in self.quorums.sizes(shape).items()}
+            sizes |= fixed
+            reach = shape[1] - 1 if self._has_wide_numbers else 0
+            key = (system is self.system, *sizes.values(), reach)
+            if key not in self._sizes:
+                instance = Instance(system, sizes, reach, self._spend)
+                self._sizes[key] = _Size(instance, self.quorums.orders)
+            return self._sizes[key]
+
+        if len(fixed) == len(self.system.sorts):
+            return _Plan((), ())
+        layers, guesses = layers_and_guesses(
+            self.quorums, self.atoms(0), lambda *x: size(*x).samples
+        )
+        stages = [(size(self.system, shape) for shape in shapes) for shapes in SHAPES if layers]
+        return _Plan(layers, stages, guesses)
+
+    @cached_property
+    def _has_wide_numbers(self) -> bool:
+        parameters = (symbol for action in self.system.actions for symbol in action.parameters)
+        symbols = (*self.system.variables, *parameters)
+        return any(is_wide(d) for s in symbols for d in (s.result, *s.arguments))
+
     def _stages(self, fixed: Sizes, smallest: int) -> list[list[tuple[int, ...]]]:
         """The sizes of the instances that each proposal adds. A clause can hold just because two
         sorts are of one size, so each sort is the largest in some. The last number is the reach of
         unbounded integers."""
 
-        parameters = (symbol for action in self.system.actions for symbol in action.parameters)
-        symbols = (*self.system.variables, *parameters)
-        has_wide_numbers = any(is_wide(d) for s in symbols for d in (s.result, *s.arguments))
-
         def sizes(size: int, largest: str = "", more: int = 0) -> tuple[int, ...]:
             free = {sort.name: size for sort in self.system.sorts}
             if largest in free:
                 free[largest] += more
-            return *{**free, **fixed}.values(), max(size, 3) if has_wide_numbers else 0
+            return *{**free, **fixed}.values(), max(size, 3) if self._has_wide_numbers else 0
 
         names = [sort.name for sort in self.system.sorts if sort.name not in fixed]
         top = max(4, smallest + 1)
@@ -144,10 +188,10 @@ class Inference:
         stages[0] += (sizes(3, sort.name, 2) for sort in self.system.sorts if sort in counted)
         return [*stages, [sizes(top + 1)], [sizes(top + 2)]]
 
-    def atoms(self, level: int) -> Sequence[Atom]:
+    def atoms(self, level: int) -> tuple[Atom, ...]:
         return self._vocabulary.level(level)
 
-    def size(self, sizes: tuple[int, ...]) -> _Size:
+    def _size(self, sizes: tuple[int, ...]) -> _Size:
         if sizes not in self._sizes:
             self._sizes[sizes] = _Size(self._instance(sizes))
         return self._sizes[sizes]
@@ -161,21 +205,20 @@ class Inference:
         if self._remaining_seconds() <= 0:
             # Otherwise the next search would depend on where the clock interrupted the solvers.
             self._sizes.clear()
-            raise _OutOfTime
+            raise OutOfTime
 
 
 class _Attempt:
-    """The search with one vocabulary and one limit on the length of clauses."""
+    """The search by one plan."""
 
-    def __init__(self, inference: Inference, goal: Goal, level: int, longest: int) -> None:
-        self._inference, self._goal, self._longest = inference, goal, longest
-        self._atoms = inference.atoms(level)
+    def __init__(self, inference: Inference, goal: Goal, plan: _Plan) -> None:
+        self._inference, self._goal, self._plan = inference, goal, plan
         self._given = [*inference.axioms]
         if isinstance(goal, Cube):
             self._given.append(goal)
-        self._lemmas = list(dict.fromkeys([*self._given, *inference.lemmas]))
+        self._lemmas = list(dict.fromkeys([*self._given, *plan.guesses, *inference.lemmas]))
         self._sizes: dict[_Size, None] = {}
-        self._separators: dict[_Size, Separator] = {}
+        self._separators: dict[Hashable, Separator] = {}
         self._samples: list[Samples] = []
         self._assumed: dict[_Size, Samples] = {}
         """Runs from states that no clause excludes, but that may be unreachable."""
@@ -184,12 +227,12 @@ class _Attempt:
         """The lemmas that keep a step from breaking a lemma, or the goal (None)."""
         self.stage, self.is_over, self.is_refuted = 0, False, False
 
-    def proves(self, stages: Sequence[Sequence[tuple[int, ...]]], steps: int) -> bool:
+    def proves(self, steps: int) -> bool:
         """Whether so many more lemmas make the goal inductive in the sizes up to its `stage`."""
-        self.is_over |= self.stage == len(stages)
+        self.is_over |= self.stage == len(self._plan.stages)
         if self.is_over:
             return False
-        self._sizes |= dict.fromkeys(map(self._inference.size, stages[self.stage]))
+        self._sizes |= dict.fromkeys(self._plan.stages[self.stage])
         for size in self._sizes:
             for samples in size.samples:
                 if samples not in self._samples:
@@ -207,7 +250,7 @@ class _Attempt:
         """The lemmas that the goal needs, without those that the others make unnecessary."""
         kept, supports = self._needed(), self._supports
         for lemma in sorted(kept, key=lambda cube: cube.cost, reverse=True):
-            if lemma in self._given:
+            if lemma in self._given or lemma in self._plan.guesses:
                 continue
             others, changed = [cube for cube in kept if cube is not lemma], {}
             for (user, size), support in supports.items():
@@ -262,10 +305,7 @@ class _Attempt:
         return False
 
     def _exclude(self, user: Cube | None, size: _Size, before: State, after: State) -> None:
-        if size not in self._separators:
-            separator = Separator(size.instance, self._atoms, self._samples, self._witnesses)
-            self._separators[size] = separator
-        cube = self._separators[size].cube(before, self._longest)
+        cube = next(filter(None, self._separating(size, before)), None)
         if cube is not None:
             self._lemmas.append(cube)
         elif user is None:
@@ -278,6 +318,22 @@ class _Attempt:
                 samples = self._assumed[size] + samples
             self._assumed[size] = samples
             self._samples.append(samples)
+
+    def _separating(self, size: _Size, state: State) -> Iterator[Cube | None]:
+        """Tries each layer in turn, with each choice of the voters that it may name."""
+        instance, quorums = size.instance, self._inference.quorums
+        sorts = (sort for sort in instance.system.sorts if sort in quorums.voters)
+        voters = [element for sort in sorts for element in instance.elements(sort)]
+        for atoms, longest, named, relaxed, is_focused in self._plan.layers:
+            ignored = size.solver.bystanders if is_focused else set()
+            unnamed = 0 if named is None else max(len(voters) - named, 0)
+            for hidden in map(frozenset, combinations(voters, unnamed)):
+                key = (size, atoms, hidden)
+                if key not in self._separators:
+                    samples = partial(chain, relaxed, self._samples)
+                    separator = Separator(instance, atoms, samples, self._witnesses, hidden)
+                    self._separators[key] = separator
+                yield self._separators[key].cube(state, longest, ignored)
 
     def _explore(self) -> None:
         """Simulates on from rare states. That refutes a false lemma sooner than its steps do."""

@@ -6,10 +6,11 @@ cube must have one of those. So a shortest cube is a minimum hitting set. Only t
 refute a cube that was tried are turned into such differences.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import islice
 from random import Random
 
+from quorate.engines.aig import Signal
 from quorate.engines.inference.atoms import Atom, Cube, Literal
 from quorate.engines.inference.instance import Instance, State
 from quorate.engines.inference.samples import Lanes, Samples, bits, evaluate, with_negations
@@ -22,14 +23,16 @@ _NEAREST = 400
 
 class Separator:
     """Finds cubes that separate a state of one instance from the `samples`, which may grow. Samples
-    that refuted a cube are rare in some way, and are added to `witnesses`."""
+    that refuted a cube are rare in some way, and are added to `witnesses`. No cube
+    names a `hidden` element."""
 
     def __init__(
         self,
         instance: Instance,
         atoms: Sequence[Atom],
-        samples: Sequence[Samples],
+        samples: Callable[[], Iterable[Samples]],
         witnesses: list[tuple[Samples, Lanes]],
+        hidden: Set[int] = frozenset(),
     ) -> None:
         self._instance, self._samples, self._witnesses = instance, samples, witnesses
         self._random = Random(0)
@@ -37,7 +40,11 @@ class Separator:
         self._signals: list[int] = []
         for atom in sorted(atoms, key=lambda atom: atom.cost):
             # Of a == b and b == a, one is enough.
-            rows = {(s, frozenset(row)): row for row, s in instance.signals(atom).items()}
+            rows = {
+                (s, frozenset(row)): row
+                for row, s in instance.signals(atom).items()
+                if hidden.isdisjoint(row)
+            }
             self._atoms.append((atom, list(rows.values())))
             self._signals += [signal for signal, _ in rows]
         self._ground = [(atom, row) for atom, rows in self._atoms for row in rows]
@@ -49,20 +56,26 @@ class Separator:
         self._open: list[list[int]] = []
         """For each depth of the search, the differences that no chosen literal is in."""
 
-    def cube(self, state: State, longest: int) -> Cube | None:
-        """Finds a cube of at most `longest` literals that separates the state, or returns None."""
+    def cube(self, state: State, longest: int, ignored: Set[Signal] = frozenset()) -> Cube | None:
+        """Finds a cube of at most `longest` literals that separates the state, or returns None.
+        Its literals read none of the `ignored` latches."""
         values = with_negations({x: int(x in state) for x in self._instance.latches}, 1)
         evaluate(self._gates, values, 1)
         self._true = sum(values[signal] << place for place, signal in enumerate(self._signals))
         differences = sorted((row ^ self._true for row in self._rows), key=int.bit_count)
         self._open, self._nodes = [differences[:_NEAREST]], _NODES
-        everything, sets = (1 << len(self._ground)) - 1, list[int]()
+        reads = set(ignored)
+        for gate, left, right in self._gates if ignored else ():
+            if left & ~1 in reads or right & ~1 in reads:
+                reads.add(gate)
+        everything = sum(1 << place for place, x in enumerate(self._signals) if x & ~1 not in reads)
+        sets = list[int]()
         for length in range(1, longest + 1):
             sets = list(islice(self._exact(0, everything, length), _ALTERNATIVES))
             if sets or self._nodes <= 0 or 0 in self._open[0]:
                 break
             self._open[0].sort(key=int.bit_count)
-        if not sets and self._nodes <= 0:
+        if not sets and self._nodes <= 0 and not ignored:
             del self._open[1:]
             sets = [s for _ in range(3) if (s := self._greedy()) and s.bit_count() <= longest]
         return min(map(self._cube, sets), key=lambda cube: cube.cost, default=None)
@@ -97,7 +110,7 @@ class Separator:
         while allowed:
             literal = allowed & -allowed
             refutation = self._refuted(chosen | literal)
-            if refutation is None:
+            if refutation is None and not self._cube(chosen | literal).is_padded:
                 self._nodes = min(self._nodes, _NODES // 20)
                 yield chosen | literal
             allowed &= ~literal if refutation is None else refutation
@@ -129,7 +142,7 @@ class Separator:
         self._instance.spend()
         self._nodes -= 20
         cube = self._cube(literals)
-        for samples in sorted(self._samples, key=lambda s: s.instance is not self._instance):
+        for samples in sorted(self._samples(), key=lambda s: s.instance is not self._instance):
             if satisfied := samples.satisfying(cube):
                 difference = self._difference(samples, *satisfied)
                 self._rows.append(difference ^ self._true)

@@ -140,7 +140,7 @@ class _Search(Inference):
         self._formulas = {fo.Symbol(str(n), (), fo.Truth()): f for n, f in enumerate(formulas)}
         claim, self.known, *others = (symbol() for symbol in self._formulas)
         self.goal = fo.Invariant("", claim)
-        self._atoms = [Atom(term, ()) for term in others]
+        self._atoms = tuple(Atom(term, ()) for term in others)
         super().__init__(fo.FirstOrderSystem("", (), (), self.known, ()), ())
 
     def formula(self, term: fo.Term) -> Formula:
@@ -149,7 +149,7 @@ class _Search(Inference):
         parts = map(self.formula, term.arguments)
         return Not(*parts) if term.op is fo.Op.NOT else Or(*parts)
 
-    def atoms(self, level: int) -> Sequence[Atom]:
+    def atoms(self, level: int) -> tuple[Atom, ...]:
         return self._atoms
 
     def _instance(self, sizes: tuple[int, ...]) -> Instance:

@@ -8,7 +8,7 @@ a sum a wrong value, the laws of counting that this violates are added, and it i
 import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations_with_replacement, islice, product
 from typing import Any
@@ -19,6 +19,7 @@ from quorate.system.counting.laws import Law, Observed, Rule, scaled, violations
 from quorate.system.cpu_time import solved
 from quorate.system.first_order import terms as fo, windows
 from quorate.system.first_order.evaluation import evaluate, rows
+from quorate.system.first_order.instantiation import Instantiation, instances
 from quorate.system.first_order.terms import Domain, Interpretation, Op, Scalar, Sizes, Symbol, Term
 from quorate.system.first_order.translation import RESERVED, Translation, leaves, skolemized
 
@@ -32,6 +33,7 @@ ATTEMPTS = 12
 _SMALL = (2, 3, 4)
 _FEW = f"{RESERVED}member"
 _FEW_SUMS = 8
+_ADVISED_ATTEMPTS = 3
 _MOST_ROUNDS = 200
 _LAWS_AT_ONCE = 8
 _COMMON = 5
@@ -43,15 +45,23 @@ _WIDEST_WINDOW = 16
 @dataclass(frozen=True)
 class Unsatisfiable:
     """The answer that no size has a model. That follows from the formulas with the indices `core`,
-    after all were `skolemized`, and from the `laws`."""
+    after all were `skolemized`, from the `laws` and from the `instantiations`."""
 
     core: tuple[int, ...]
     laws: tuple[Law, ...]
+    instantiations: tuple[Instantiation, ...] = ()
 
 
 @dataclass(frozen=True)
 class Undecided:
+    """No answer. An adviser may have found a model with these `sizes`, which z3 has not."""
+
     reason: str
+    sizes: Sizes = frozendict()
+
+
+type Adviser = Callable[[Sequence[Term], float], Iterable[Unsatisfiable | Undecided]]
+"""Guesses, within some seconds, the formulas and instances that a proof needs. It is not trusted."""
 
 
 def quantifier_solver(context: Any, attempt: int) -> Any:
@@ -65,7 +75,7 @@ def quantifier_solver(context: Any, attempt: int) -> Any:
     return solver
 
 
-class _Lazy(dict[Any, Any]):
+class Lazy(dict[Any, Any]):
     def __init__(self, compute: Callable[[Any], Any]) -> None:
         self._compute = compute
 
@@ -96,9 +106,9 @@ class Model:
     def __init__(self, solver: Solver, model: Any) -> None:
         self._solver, self._model = solver, model
         self.window: Iterable[int] = _Numerals(model)
-        self._members: dict[Domain, list[Any]] = _Lazy(self._members_of)
-        self._values: Interpretation = _Lazy(
-            lambda symbol: _Lazy(lambda row: self.read(symbol(*symbol.parameters), row))
+        self._members: dict[Domain, list[Any]] = Lazy(self._members_of)
+        self._values: Interpretation = Lazy(
+            lambda symbol: Lazy(lambda row: self.read(symbol(*symbol.parameters), row))
         )
 
     @cached_property
@@ -189,17 +199,22 @@ class Solver:
     """Decides formulas over these `sorts`, of which some may have a `fixed` size. It translates
     each formula once, however many queries have it."""
 
-    def __init__(self, sorts: Sequence[fo.Members], fixed: Sizes | None = None) -> None:
-        self.sorts, self.translation = sorts, Translation(fixed or {})
-        self.functions: dict[Term, list[Any]] = _Lazy(self._functions_of)
-        self.sums: dict[Term, Any] = _Lazy(self._sum_of)
+    def __init__(
+        self,
+        sorts: Sequence[fo.Members],
+        fixed: Sizes | None = None,
+        adviser: Adviser | None = None,
+    ) -> None:
+        self.sorts, self.translation, self._adviser = sorts, Translation(fixed or {}), adviser
+        self.functions: dict[Term, list[Any]] = Lazy(self._functions_of)
+        self.sums: dict[Term, Any] = Lazy(self._sum_of)
         self._context = z3.Context()
         self._parser, self._declared = z3.ParserContext(self._context), 0
-        self._parsed: dict[str, Any] = _Lazy(self._parse)
-        self._labels: dict[int, Any] = _Lazy(lambda index: z3.Bool(index, self._context))
-        self._labelled: dict[tuple[int, Term], Any] = _Lazy(lambda key: self._if_label(*key))
-        self._law_formulas: dict[Law, Term] = _Lazy(lambda law: law.formula)
-        self._of_size: dict[int, Solver] = _Lazy(
+        self._parsed: dict[str, Any] = Lazy(self._parse)
+        self._labels: dict[int, Any] = Lazy(lambda index: z3.Bool(index, self._context))
+        self._labelled: dict[tuple[int, Term], Any] = Lazy(lambda key: self._if_label(*key))
+        self._law_formulas: dict[Law, Term] = Lazy(lambda law: law.formula)
+        self._of_size: dict[int, Solver] = Lazy(
             lambda size: Solver(sorts, {sort.name: size for sort in sorts} | dict(fixed or {}))
         )
         self._useful: dict[Law, None] = {}
@@ -211,10 +226,15 @@ class Solver:
         effort. Raises `UntranslatableError`."""
         deadline, formulas = time.process_time() + seconds, skolemized(formulas)
         sums = set(self.translation.needs(formulas)[1])
+        advised = self._as_advised(formulas, deadline)
+        if isinstance(advised, Unsatisfiable):
+            return advised
         laws = [law for law in self._useful if sums.issuperset(self._sums_in(law))]
         small = (self._small_model(formulas, size, deadline) for size in _SMALL)
         for attempt in range(attempts):
             answer = self._attempt(formulas, laws, attempt, deadline)
+            if advised:
+                return answer if isinstance(answer, Model | Unsatisfiable) else advised
             if answer is None and not attempt and windows.is_unbounded(formulas):
                 answer = next(small)
             if answer is None and any(total.free for total in sums) and attempt + 1 < attempts:
@@ -233,11 +253,26 @@ class Solver:
         answer = self._attempt(core, [*laws], 0, time.process_time() + seconds)
         return isinstance(answer, Unsatisfiable) and set(answer.laws) <= set(laws)
 
+    def _as_advised(
+        self, formulas: Sequence[Term], deadline: float
+    ) -> Unsatisfiable | Undecided | None:
+        for advice in (
+            self._adviser(formulas, deadline - time.process_time()) if self._adviser else ()
+        ):
+            if isinstance(advice, Undecided):
+                return advice
+            needed = [formulas[index] for index in advice.core]
+            needed += instances(formulas, advice.instantiations)
+            answers = (self._with_usual_laws(needed, n, deadline) for n in range(_ADVISED_ATTEMPTS))
+            if isinstance(answer := next(filter(None, answers), None), Unsatisfiable):
+                return replace(advice, laws=answer.laws)
+        return None
+
     def _with_usual_laws(
         self, formulas: Sequence[Term], attempt: int, deadline: float
-    ) -> Unsatisfiable | None:
-        """Tries a proof with the usual counting laws, without waiting for a model: subsets are no
-        larger, and disjoint sets fit into all."""
+    ) -> Unsatisfiable | Model | None:
+        """Tries a proof with the usual counting laws, without waiting for a model: an empty set
+        counts nothing, subsets are no larger, and disjoint sets fit into all."""
         sums = self.translation.needs(formulas)[1]
         if len(sums) > _FEW_SUMS:
             return None
@@ -248,14 +283,14 @@ class Solver:
                 everybody = fo.bind(Op.SUM, member, summand.arguments[1])
                 if right is everybody:
                     continue
-                shapes = []
+                shapes = [[(-1, left)]]
                 if left is not right:
-                    shapes += [[(1, left), (-1, right)], [(1, right), (-1, left)]]
+                    shapes = [[(1, left), (-1, right)], [(1, right), (-1, left)]]
                 if everybody in sums:
                     shapes.append([(1, everybody), (-1, left), (-1, right)])
                 laws += (_law(Rule.NOT_NEGATIVE, parts) for parts in shapes)
-        answer = self._attempt(formulas, laws, attempt, deadline) if laws else None
-        return answer if isinstance(answer, Unsatisfiable) else None
+        answer = self._attempt(formulas, laws, attempt, deadline)
+        return None if isinstance(answer, Undecided) else answer
 
     def _among_few(
         self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float

@@ -494,6 +494,17 @@ class _Substitution:
         return result
 
 
+def subterms(roots: Iterable[Term]) -> Iterator[Term]:
+    """Yields each subterm once, in the order of the text."""
+    seen, stack = set[Term](), list(roots)[::-1]
+    while stack:
+        term = stack.pop()
+        if term not in seen:
+            seen.add(term)
+            yield term
+            stack += reversed(term.arguments)
+
+
 @memoized
 def free_in_order(term: Term) -> tuple[Term, ...]:
     """The free variables, in the order in which they first occur."""

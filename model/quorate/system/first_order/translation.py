@@ -56,13 +56,13 @@ def skolemized(formulas: Iterable[Term]) -> list[Term]:
     are satisfiable in the same sizes, and more of their sums have no free variable."""
     results, constants = [], 0
     for formula in formulas:
-        result, constants = _skolemized(formula, constants)
+        result, constants = skolemized_from(formula, RESERVED, constants)
         results.append(result)
     return results
 
 
 @fo.memoized
-def _skolemized(formula: Term, first: int) -> tuple[Term, int]:
+def skolemized_from(formula: Term, prefix: str, first: int) -> tuple[Term, int]:
     """Returns the formula with constants that are numbered from `first`, and the next number."""
     numbers = count(first)
 
@@ -75,7 +75,7 @@ def _skolemized(formula: Term, first: int) -> tuple[Term, int]:
             return fo.rebuilt(term, tuple(visit(part, is_positive) for part in term.arguments))
         if term.op is (Op.EXISTS if is_positive else Op.FORALL):
             bound, body = term.arguments
-            witness = Symbol(f"{RESERVED}{next(numbers)}", (), bound.domain)
+            witness = Symbol(f"{prefix}{next(numbers)}", (), bound.domain)
             return visit(fo.substituted(body, {bound: witness()}), is_positive)
         return term
 
@@ -398,12 +398,7 @@ class Translation:
 
 def leaves(*terms: Term) -> list[Term]:
     """The parts without arguments, in the order in which they first occur."""
-    waiting, seen = [*reversed(terms)], dict[Term, None]()
-    while waiting:
-        if (term := waiting.pop()) not in seen:
-            seen[term] = None
-            waiting += reversed(term.arguments)
-    return [term for term in seen if not term.arguments]
+    return [term for term in fo.subterms(terms) if not term.arguments]
 
 
 def _plain(text: str, gap: str) -> str:

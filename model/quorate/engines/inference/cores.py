@@ -1,0 +1,236 @@
+"""Guesses which hypotheses a proof obligation needs, and for which members.
+
+z3 handles a hypothesis such as "in every ballot, a majority ..." badly, because it knows a count
+only by the laws that it is given. In a small instance, a SAT solver knows the true counts. It gets
+the other hypotheses first, and an instance of a hard one whenever its model violates that. The few
+formulas that it needs in the end are usually enough for every size, which z3 then has to show.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import islice, product
+from typing import NamedTuple
+
+from quorate.engines.aig import TRUE, dimacs
+from quorate.engines.contract import Remaining
+from quorate.engines.inference import atoms
+from quorate.engines.inference.instance import Frame, Instance, OutOfTime, TooLarge, groups, is_wide
+from quorate.engines.inference.quorums import Quorums, Shape
+from quorate.engines.inference.solver import Sat
+from quorate.system.cpu_time import countdown
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import Evaluation, Scope
+from quorate.system.first_order.instantiation import Instantiation, instances, instantiated
+from quorate.system.first_order.solver import Lazy, Undecided, Unsatisfiable
+from quorate.system.first_order.terms import Domain, FirstOrderSystem, Op, Scalar, Sizes, Term
+from quorate.system.first_order.translation import skolemized
+
+_SHAPES = ((4, 4, 2), (5, 5, 3))
+_REACH = 3
+_MOST_INSTANCES, _MOST_ROWS = 60, 500
+
+type _Names = dict[Domain, dict[Scalar, Term]]
+"""A term for some members of a model."""
+
+
+class CoreFinder:
+    """Advises the proof checker about the obligations of one system."""
+
+    def __init__(self, system: FirstOrderSystem, fixed: Sizes) -> None:
+        self._system, self._fixed = system, fixed
+        sums = (term for term in fo.subterms(atoms.formulas(system)) if term.op is Op.SUM)
+        self._counted = frozenset(total.arguments[0].domain for total in sums)
+        self._remaining: Remaining = float
+        self._solvers: dict[Shape, _CoreSolver] = Lazy(self._solver)
+
+    def cores(
+        self, formulas: Sequence[Term], seconds: float
+    ) -> Iterator[Unsatisfiable | Undecided]:
+        """Yields guesses from larger and larger instances, if any formula is hard."""
+        self._remaining = countdown(seconds)
+        parts = (_as_hard(formula, self._counted) for formula in formulas)
+        hard = {part.hypothesis: part for part in parts if part}
+        easy = tuple(index for index, formula in enumerate(formulas) if formula not in hard)
+        with suppress(OutOfTime, TooLarge):
+            for shape in _SHAPES if hard else ():
+                core = self._solvers[shape].core(formulas, easy, [*hard.values()])
+                if core is None:
+                    return
+                yield core
+            if hard and isinstance(core, Unsatisfiable):
+                yield replace(core, core=easy)
+
+    def _solver(self, shape: Shape) -> _CoreSolver:
+        sizes = {**Quorums(self._system).sizes(shape), **self._fixed}
+        return _CoreSolver(Instance(replace(self._system, actions=()), sizes, _REACH, self._spend))
+
+    def _spend(self) -> None:
+        if self._remaining() <= 0:
+            self._solvers.clear()
+            raise OutOfTime
+
+
+class _CoreSolver(Sat):
+    """Decides formulas in one size. It declares each symbol when it is first read."""
+
+    def __init__(self, instance: Instance) -> None:
+        super().__init__(instance)
+        tables = Lazy(self._table)
+        tables.update(instance.now.tables)
+        self._frame = Frame(instance, tables)
+
+    def core(
+        self, formulas: Sequence[Term], indices: Sequence[int], hard: Sequence[_Hard]
+    ) -> Unsatisfiable | Undecided | None:
+        """The formulas and instances that have no model together, or None if there are none."""
+        easy = {index: self._assumption(formulas[index]) for index in indices}
+        chosen, terms = dict[int, Instantiation](), [*fo.subterms(formulas)]
+        for number in range(_MOST_INSTANCES):
+            if not self._solve([*easy.values(), *chosen]):
+                needed = {dimacs(TRUE), *self._smallest_core([*chosen])}
+                core = tuple(index for index, literal in easy.items() if literal in needed)
+                return Unsatisfiable(core, (), tuple(x for n, x in chosen.items() if n in needed))
+            missing = next(self._missing(hard, chosen.values(), terms), None)
+            if missing is None:
+                return self._counterexample(formulas, terms)
+            instantiation = Instantiation(number, *missing)
+            [instance] = instances(formulas, [instantiation])
+            chosen[self._assumption(instance)] = instantiation
+            terms += fo.subterms([instance])
+        return None
+
+    def _counterexample(self, formulas: Sequence[Term], terms: Sequence[Term]) -> Undecided | None:
+        is_exact = not any(is_wide(term.domain) for term in terms if term.op is Op.VARIABLE)
+        if is_exact and self._solve([*map(self._assumption, formulas)]):
+            return Undecided("it fails in a small instance", self._instance.sizes)
+        return None
+
+    def _smallest_core(self, literals: Sequence[int]) -> set[int]:
+        """Drops what it can from the solver's core, trying the earlier literals first."""
+        core = set(self._sat.get_core() or ())
+        for literal in literals:
+            if literal in core and not self._solve(sorted(core - {literal})):
+                core = set(self._sat.get_core() or ())
+        return core
+
+    def _missing(
+        self, hard: Sequence[_Hard], chosen: Iterable[Instantiation], terms: Sequence[Term]
+    ) -> Iterator[tuple[Term, tuple[Term | None, ...]]]:
+        """Yields the instances that the model violates, and then those that would name a witness,
+        about which it may violate others."""
+        evaluation = self._evaluation()
+        model = Scope(evaluation, {})
+        known = {(x.hypothesis, *(model[term] for term in x.terms if term)) for x in chosen}
+        for names in _names(model, terms):
+            with_witness = []
+            for hypothesis, variables, body in hard:
+                own = [*filter(None, variables)]
+                for row in islice(product(*(names.get(x.domain, ()) for x in own)), _MOST_ROWS):
+                    self._instance.spend()
+                    values = dict(zip(own, row, strict=True))
+                    named = tuple(x and names[x.domain][values[x]] for x in variables)
+                    if not Scope(evaluation, values)[body]:
+                        yield hypothesis, named
+                    elif skolemized([body]) != [body] and (hypothesis, *row) not in known:
+                        with_witness.append((hypothesis, named))
+            yield from with_witness
+
+    def _evaluation(self) -> Evaluation:
+        """The solver's model. A symbol that the solver has not seen has its first value."""
+        true = {signal for signal in self._model if signal > 0}
+
+        def values(symbol: fo.Symbol) -> dict[tuple[Scalar, ...], Scalar]:
+            return {
+                row: next((v for v, x in cases.items() if dimacs(x) in true), next(iter(cases)))
+                for row, cases in self._frame.tables[symbol].items()
+            }
+
+        return Evaluation(Lazy(values), self._instance.sizes, self._instance.values(fo.Numbers()))
+
+    def _assumption(self, formula: Term) -> int:
+        return self._literal(self._frame.holds(formula, {}))
+
+    def _table(self, symbol: fo.Symbol) -> object:
+        tables = self._instance.declared([symbol])
+        for group in groups(tables):
+            self._exactly_one(group)
+        return tables[symbol]
+
+
+class _Hard(NamedTuple):
+    """A hypothesis, and its `body` with the `variables` in the place of its hard quantifiers."""
+
+    hypothesis: Term
+    variables: tuple[Term | None, ...]
+    body: Term
+
+
+@fo.memoized
+def _as_hard(formula: Term, counted: frozenset[Domain]) -> _Hard | None:
+    variables = tuple(
+        fo.fresh(binder.arguments[0].domain) if _is_hard(binder, counted) else None
+        for binder in _universal(formula, True)
+    )
+    return _Hard(formula, variables, instantiated(formula, variables)) if any(variables) else None
+
+
+def _universal(part: Term, is_positive: bool) -> Iterator[Term]:
+    """The quantifiers that `instantiated` can replace, in its order."""
+    if part.op in (Op.NOT, Op.AND, Op.OR):
+        for argument in part.arguments:
+            yield from _universal(argument, is_positive != (part.op is Op.NOT))
+    elif part.op is (Op.FORALL if is_positive else Op.EXISTS):
+        yield part
+        yield from _universal(part.arguments[1], is_positive)
+
+
+def _is_hard(binder: Term, counted: frozenset[Domain]) -> bool:
+    """Whether its variable selects what is counted, or a witness.
+
+    A member of a `counted` sort is often found by a law of counting, and then has no name.
+    """
+    bound, body = binder.arguments
+    inner = [part for part in fo.subterms([body]) if part.op in fo.BINDERS]
+    witnesses = [
+        part for part in inner if part.op in (Op.FORALL, Op.EXISTS) and _has_witness(binder)
+    ]
+    if bound.domain != fo.Numbers() and not isinstance(bound.domain, fo.Members):
+        return False
+    if any(part.op is Op.SUM and bound in part.free for part in inner):
+        return True
+    return bool(witnesses) and (bound.domain not in counted or any(x.op is Op.SUM for x in inner))
+
+
+def _has_witness(binder: Term) -> bool:
+    universal = binder if binder.op is Op.FORALL else fo.not_(binder)
+    opened = instantiated(
+        universal, [fo.fresh(x.arguments[0].domain) for x in _universal(universal, True)]
+    )
+    return skolemized([opened]) != [opened]
+
+
+def _names(model: Scope, terms: Sequence[Term]) -> Iterator[_Names]:
+    """Yields the members that constants name, and then also those that functions of these do."""
+    names: _Names = {}
+
+    def add(term: Term) -> None:
+        if isinstance(term.domain, fo.Maybe):
+            term = fo.or_else(term, fo.default(term.domain.inner))
+        if isinstance(term.domain, fo.Members | fo.Numbers):
+            names.setdefault(term.domain, {}).setdefault(model[term], term)
+
+    symbols = dict.fromkeys(term.data for term in terms if term.op is Op.APPLY)
+    for symbol in symbols:
+        if not symbol.arguments:
+            add(symbol())
+    yield names
+    constants = {domain: [*named.values()] for domain, named in names.items()}
+    for term in terms:
+        if term.op in (Op.MIN, Op.MAX) and not term.free:
+            add(term)
+    for symbol in symbols:
+        if symbol.result != fo.Truth():
+            for arguments in product(*(constants.get(domain, ()) for domain in symbol.arguments)):
+                add(symbol(*arguments))
+    yield names
