@@ -258,21 +258,6 @@ class Vocabulary:
         for action in self._system.actions:
             for condition in _witnessed(action):
                 self._add(condition, 1)
-        for term in self._terms:
-            if self._is_atomic(term) and term.height == 1:
-                self._add_still_possible(term)
-
-    def _add_still_possible(self, condition: Term) -> None:
-        """For "a quorum has voted", adds "a quorum has voted or may still vote"."""
-        for binder in filter(_is_of_quorum, subterms([condition])):
-            bound, body = binder.arguments
-            member = fo.fresh(bound.domain)
-            body = fo.substituted(body, {bound: member})
-            for fact, action in product(body.arguments, self._system.actions):
-                if (allowed := _guard_about(member, fact, action)) is not fo.TRUE:
-                    parts = (fo.or_(fact, allowed) if x is fact else x for x in body.arguments)
-                    wider = fo.bind(binder.op, member, fo.rebuilt(body, tuple(parts)))
-                    self._add(replaced(condition, binder, wider), 1)
 
     def _is_atomic(self, term: Term) -> bool:
         is_formula = isinstance(term.domain, Truth) and not term.symbols.isdisjoint(self._state)
@@ -435,25 +420,6 @@ def _witnessed(action: fo.Transition) -> Iterator[Term]:
         if about.height == 1 and any(map(_is_of_quorum, subterms([about]))):
             bound = fo.fresh(witness.result)
             yield fo.bind(Op.EXISTS, bound, fo.substituted(about, {}, {witness: bound}))
-
-
-def _guard_about(member: Term, fact: Term, action: fo.Transition) -> Term:
-    """What the action requires of the member, without quantifiers, to make the fact true. TRUE if
-    it requires nothing, or does not add such facts."""
-    if fact.op is not Op.APPLY or fact.data not in action.updates:
-        return fo.TRUE
-    update = action.updates[fact.data]
-    places = dict(zip(fact.data.parameters, fact.arguments, strict=True))
-    arguments: dict[Symbol, Term] = {}
-    for equation in (term for term in subterms([update]) if term.op is Op.EQUAL):
-        for place, value in permutations(equation.arguments):
-            if place in places and value.data in action.parameters and not value.arguments:
-                arguments[value.data] = places[place]
-    if fo.substituted(update, places, arguments) is not fo.TRUE:
-        return fo.TRUE
-    parts = (fo.substituted(part, {}, arguments) for part in conjuncts(action.guard))
-    own = (part for part in parts if member in part.free and not part.height)
-    return fo.and_(*(part for part in own if part.symbols.isdisjoint(action.parameters)))
 
 
 def _symbols(term: Term) -> Iterable[Symbol]:

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import islice, product
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from quorate.engines.aig import TRUE, dimacs
 from quorate.engines.contract import Remaining
@@ -146,7 +146,8 @@ class _CoreSolver(Sat):
                 for row, cases in self._frame.tables[symbol].items()
             }
 
-        return Evaluation(Lazy(values), self._instance.sizes, self._instance.values(fo.Numbers()))
+        window = cast(fo.Window, self._instance.values(fo.Numbers()))
+        return Evaluation(Lazy(values), self._instance.sizes, window)
 
     def _assumption(self, formula: Term) -> int:
         return self._literal(self._frame.holds(formula, {}))

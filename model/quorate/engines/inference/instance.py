@@ -199,11 +199,7 @@ class Instance:
         self._elements: dict[Domain, range] = {}
         self.element_values: list[Scalar] = []
         self._signals: dict[Atom, Mapping[tuple[int, ...], Signal]] = {}
-        # Every total order is the natural one, apart from the names of the members.
-        orders = {
-            order: {(x, y): {x <= y: TRUE} for x, y in product(*map(self.values, order.arguments))}
-            for order in total_orders(system)
-        }
+        orders = {order: self._natural(order) for order in total_orders(system)}
         self._named.update(order.arguments[0] for order in orders)
         tables = self.declared(symbol for symbol in system.variables if symbol not in orders)
         self.now, self.state = Frame(self, {**tables, **orders}), groups(tables)
@@ -249,6 +245,11 @@ class Instance:
     def signal(self, atom: Atom, elements: Iterable[int], frame: Frame) -> Signal:
         values = map(self.element_values.__getitem__, elements)
         return frame.holds(atom.formula, dict(zip(atom.parameters, values, strict=True)))
+
+    def _natural(self, order: Symbol) -> Mapping[tuple[Scalar, ...], Cases]:
+        """Every total order is this one, apart from the names of the members."""
+        pairs = product(enumerate(self.values(order.arguments[0])), repeat=2)
+        return {(low, high): {i <= j: TRUE} for (i, low), (j, high) in pairs}
 
     def declared(self, symbols: Iterable[Symbol]) -> Tables:
         def cases(domain: Domain) -> Cases:

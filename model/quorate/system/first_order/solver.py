@@ -61,7 +61,7 @@ class Undecided:
 
 
 type Adviser = Callable[[Sequence[Term], float], Iterable[Unsatisfiable | Undecided]]
-"""Guesses, within some seconds, the formulas and instances that a proof needs. It is not trusted."""
+"""Guesses, within some seconds, the formulas and instances that a proof needs."""
 
 
 def quantifier_solver(context: Any, attempt: int) -> Any:
