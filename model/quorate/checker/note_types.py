@@ -199,7 +199,8 @@ COMMON_NOTES = {
         "Run the command again and check its errors, or remove the file.",
     ),
     "incomplete-spec": NoteType(
-        "A spec has no property or no initial state, or an `@q.end` method has parameters.",
+        "A spec lacks a property or an initial state, has an `@q.end` method with parameters, "
+        "never reaches a value, or lets a fault stop its clock.",
         NoEffect("the spec is checked as it is written"),
         "Change the spec as the message suggests.",
     ),

@@ -114,12 +114,16 @@ def init_method(free: FreeConstants, sorts: tuple[type[Sort], ...]) -> Callable[
     """Return the condition as a method, so that it is compiled and compared like the user's own."""
     scope: dict[str, Any] = {sort.__name__: sort for sort in sorts}
     expression = _through_self(free, scope)
-    lines = ["def solved_condition(self):\n", f"    require({expression})\n"]
-    file = f"<condition {digest(expression)}>"
+    return method_from("solved_condition", f"require({expression})", scope | {"require": require})
+
+
+def method_from(name: str, statement: str, scope: dict[str, Any]) -> Callable[..., Any]:
+    """Define a method whose source the compiler can read."""
+    lines = [f"def {name}(self):\n", f"    {statement}\n"]
+    file = f"<condition {digest(statement)}>"
     linecache.cache[file] = (0, None, lines, file)
-    scope["require"] = require
     exec(compile("".join(lines), file, "exec", dont_inherit=True), scope)
-    method: Callable[..., None] = scope["solved_condition"]
+    method: Callable[..., Any] = scope[name]
     return method
 
 

@@ -214,6 +214,8 @@ class SpecInstance:
     fails_at_capacity: bool = False
     """Whether a full network is an error, so that a proof of no-errors shows it never blocks."""
     free: FreeConstants | None = None
+    listed: Mapping[str, tuple[int, ...] | None] = field(default_factory=dict)
+    """The values that `init` allows for each int constant without a value, if they are few."""
 
     @cached_property
     def _annotations(self) -> Mapping[str, Any]:
@@ -259,6 +261,8 @@ class SpecInstance:
         return {n: self._start(n) for n, a in self._annotations.items() if _is_constant(a)}
 
     def _type(self, annotation: Any, owner: Any, name: str) -> Type:
+        if owner is self.spec and (values := self.listed.get(name)) is not None:
+            return EnumType(values)
         try:
             return type_of(annotation, self._constant_values)
         except MisplacedClock as error:

@@ -15,6 +15,7 @@ from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import qualifiers, why_unproved
 from quorate.checker.query import Answer, NeverHappens, ProofFound, Query
 from quorate.checker.results import IMPORTER, MODEL, Result
+from quorate.checker.specs.hidden_conditions import with_hidden_conditions
 from quorate.checker.specs.solved_results import without_bad_conditions
 from quorate.checker.specs.translations import without_mistranslated
 from quorate.system import HoldsTo, Refuted, Trace, Unknown
@@ -52,7 +53,7 @@ def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) ->
             why_never=result.query.why_never if is_never else "",
         )
 
-    return [*map(completed, covered)]
+    return [*with_hidden_conditions([*map(completed, covered)])]
 
 
 def _without_contradictions(results: Sequence[Result]) -> list[Result]:

@@ -22,6 +22,8 @@ from quorate.system.first_order.translation import UntranslatableError
 from quorate.text import enumerated
 
 _SECONDS, _FAR = 2.0, 10**15
+_NO_CLOCK = fo.Symbol("no clock", (), fo.Numbers())
+_TICK = re.compile(r"(\w+_)?(ticks?|elapses?|passes)(_\w+)?|(advance|pass)_(time|clock)|advance")
 
 
 @dataclass(frozen=True)
@@ -50,12 +52,20 @@ def compiled_part(instance: SpecInstance) -> CompiledSpec:
     return slice_.spec if slice_ else compiled(instance, ())
 
 
-def timing_of(spec: CompiledSpec) -> Timing | None:
-    """Return None if the spec has no clock, or the compiler has left it out."""
+def timing_of(spec: CompiledSpec, ticks: Sequence[str] = ()) -> Timing | None:
+    """Return None if the spec has neither a compiled clock nor `ticks` that can stand for one."""
     clocks = [symbol for symbol in spec.system.variables if symbol.name == spec.instance.clock]
     lemmas = {method.name for method in spec.instance.with_role(Role.LEMMA)}
     safety = (p for n, p in spec.properties.items() if isinstance(p, Safety) and n not in lemmas)
-    return Timing(spec.system, clocks[0], tuple(formulas_of(safety))) if clocks else None
+    timing = Timing(spec.system, next(iter(clocks), _NO_CLOCK), tuple(formulas_of(safety)))
+    return replace(timing, tick_names=ticks) if clocks or ticks else None
+
+
+def ticks_of(instance: SpecInstance) -> list[str]:
+    """Return the actions that advance the clock. Without a clock, only their names can tell."""
+    if instance.clock and (timing := timing_of(compiled_part(instance))):
+        return [tick.name for tick in timing.ticks]
+    return [a.name for a in instance.actions if _TICK.fullmatch(a.name) and not a.fair_per]
 
 
 @lru_cache(maxsize=8)

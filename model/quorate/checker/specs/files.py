@@ -38,6 +38,7 @@ from quorate.text import enumerated
 lazy from quorate.spec.slips import refuse_slips
 
 MOST_MEMBERS = 256
+WHOLE_TICKS = "time passes only in whole ticks"
 _FEW = 9
 _MOST_STARTS = 2000
 
@@ -459,7 +460,7 @@ def _declared(instance: SpecInstance, free: FreeConstants) -> Iterator[str]:
     if not has_independent_defaults(instance.spec, free.names):
         yield "the values are set with --const"
     if free.whole_ticks:
-        yield "time passes only in whole ticks"
+        yield WHOLE_TICKS
 
 
 def _large_sorts(instance: SpecInstance) -> list[str]:

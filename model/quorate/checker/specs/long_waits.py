@@ -44,7 +44,7 @@ def refuted_after_waiting(model: SpecModel, method: str, remaining: Remaining) -
 
 def refuted_in_slots(python: PythonModel, method: str, remaining: Remaining) -> Refuted | None:
     """Do the same for a spec that runs in CPython, because its collections contain times."""
-    instance = replace(python.instance, free=None, lists_parameters=False)
+    instance = replace(python.instance, free=None, lists_parameters=False, listed={})
     with suppress(InputError, EvidenceError, SpecError):
         model = SlottedModel(instance)
         if needs_slots(instance) and (found := refuted_after_waiting(model, method, remaining)):

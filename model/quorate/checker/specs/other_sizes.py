@@ -1,9 +1,10 @@
 """A spec for any size, and the small sizes that tell more about it than a proof or its failure."""
 
+from bisect import bisect_left
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 
 from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.deciding.inferred import Safety
@@ -11,6 +12,7 @@ from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.induction import LARGEST_SIZE
 from quorate.checker.specs.python_checker import PythonChecker
 from quorate.checker.specs.python_model import PythonModel
+from quorate.engines.arithmetic.weights import length_of
 from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.translation.agreement import Translation
@@ -20,11 +22,13 @@ from quorate.spec.compiler.slicing import Slice
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecError
-from quorate.spec.language import OrderedSort
+from quorate.spec.language import OrderedSort, Role
 from quorate.system import Refuted, Trace
+from quorate.system.first_order import terms as fo
 from quorate.system.first_order.solver import Solver, Unsatisfiable
 
 SMALL_SIZES = range(1, 7)
+_HUGE = 4096
 _SIZE = "size of "
 """In the first state of a trace, before the name of a sort."""
 
@@ -122,6 +126,22 @@ class AnySizeSpecModel(AnySizeModel):
 
     def explanation(self, trace: Trace, context: Context) -> Explanation:
         return self.at(sizes_of(trace)).explanation(trace, context)
+
+    @cached_property
+    def size_limits(self) -> list[str]:
+        """The sizes beyond which z3 has proved that there is no initial state, in words."""
+        system, solver = self.first_order, Solver(self.first_order.sorts, self.fixed)
+
+        def ends_at(sort: fo.Members, size: int) -> bool:
+            formulas = [system.initial, fo.less(fo.number(size), length_of(sort))]
+            return isinstance(solver.check(formulas, 1.0, attempts=1), Unsatisfiable)
+
+        free = (
+            s for s in system.sorts if s.name in self.free and self.instance.with_role(Role.INIT)
+        )
+        limited = (sort for sort in free if ends_at(sort, _HUGE))
+        sizes = {s.name: bisect_left(range(_HUGE), True, key=partial(ends_at, s)) for s in limited}
+        return [f"len({sort}) <= {size} (init allows no more)" for sort, size in sizes.items()]
 
     @cached_property
     def sizes_without_start(self) -> list[tuple[str, list[int]]]:

@@ -8,6 +8,7 @@ from itertools import islice
 from typing import NoReturn
 
 from quorate.checker.model import Context, Explanation
+from quorate.checker.specs.constant_values import allowed_values
 from quorate.checker.specs.explanation import ShownMethod, explain
 from quorate.engines.spec_search.calls import Call
 from quorate.engines.spec_search.outside import watchdog
@@ -60,7 +61,8 @@ class PythonModel:
     @cached_property
     def instance(self) -> SpecInstance:
         constants = {**self.source.constants, **self.example}
-        return replace(self.source, constants=constants, lists_parameters=True)
+        listed = allowed_values(self.source)
+        return replace(self.source, constants=constants, lists_parameters=True, listed=listed)
 
     @property
     def example(self) -> dict[str, int]:

@@ -27,10 +27,13 @@ class Timing:
     properties: tuple[Term, ...]
     preferred: frozenset[str] = frozenset()
     """Either factor of `misses * interval` can be the duration, and these names come first."""
+    tick_names: Container[str] = ()
 
     @cached_property
     def ticks(self) -> list[fo.Transition]:
-        return [action for action in self.system.actions if self.clock in action.updates]
+        return [
+            a for a in self.system.actions if self.clock in a.updates or a.name in self.tick_names
+        ]
 
     @cached_property
     def constants(self) -> list[fo.Symbol]:

@@ -8,24 +8,27 @@ from quorate.checker.deciding.any_size import INDUCTION
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.query import LeftUndecided, ProofFound, SizesSearched
 from quorate.checker.results import InductionCounterexample, Mark, Result
+from quorate.checker.specs.constant_values import allowed_values
 from quorate.checker.specs.explanation import ShownMethod
-from quorate.checker.specs.files import SpecScenario, sizes_in_words
+from quorate.checker.specs.files import WHOLE_TICKS, SpecScenario, sizes_in_words
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.observation import observed
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
 from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
 from quorate.checker.specs.solved_results import free_in, is_solved, solution_remarks
+from quorate.checker.specs.stopped_clock import stopping_fault
+from quorate.checker.specs.unreached_values import unreached_values
 from quorate.errors import Place, input_arguments
 from quorate.report.findings import Finding, Report
 from quorate.report.text.table import flowing
 from quorate.spec.compiler import NotCompiled
 from quorate.spec.compiler.blockers import blockers
-from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, assignments
 from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.language import LIVENESS, Role, Spec
 from quorate.spec.network import CAPACITY
 from quorate.spec.types import IntType
-from quorate.spec.values import call
+from quorate.spec.values import call, spelling
 from quorate.system import HoldsTo, Refuted
 from quorate.text import enumerated, escaped, number_of
 
@@ -199,6 +202,7 @@ def _verdict(result: Result) -> str:
 def _without_covered(results: Sequence[Result]) -> Sequence[Result]:
     """A proof for any size covers the sizes that agree with it in the other sorts."""
     are_bounded = all(map(_bounds, results)) or (free_in(results) and is_solved(results))
+    are_bounded = are_bounded or WHOLE_TICKS in results[0].conditions
     share_bounds = are_bounded and len({r.condition for r in results}) == 1
     general = [
         r for r in results if scenario_of(r).is_for_any_size and (r.is_proved or share_bounds)
@@ -300,6 +304,9 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
     has_any_size = any(scenario_of(result).is_for_any_size for result in results)
     has_failure = any(result.as_expected is False for result in results)
     is_undecided = any(result.is_promised and result.is_undecided for result in results)
+    for name, values in allowed_values(scenario.instance).items() if is_undecided else ():
+        if values is None:
+            yield f"The search cannot list the values of {name}. Bound it in init, or use --const."
     if is_undecided and not (is_broken or has_any_size or has_failure) and scenario.not_compiled:
         # Only a spec that the compiler accepts, but that is too large to ground, has no slice.
         causes = _blockers(scenario) if scenario.slice else [_spelt(scenario.not_compiled)]
@@ -343,6 +350,23 @@ def _without_start(results: Sequence[Result]) -> list[str]:
         "so a proof says nothing about those sizes."
         for sort, sizes in model.sizes_without_start
     ]
+
+
+def _weaknesses(results: Sequence[Result]) -> Iterator[str]:
+    """Yield the reasons why the proofs about one spec may say less than they seem to."""
+    verdicts = {result.verdict for result in results if result.is_promised}
+    if "refuted" in verdicts or verdicts.isdisjoint(("proved", "proved on condition")):
+        return
+    if fault := stopping_fault(scenario_of(results[0]).instance):
+        state = ", ".join(assignments({(name,): value for name, value in fault.state.items()}))
+        yield (
+            f"the clock stops after {call(fault.action, fault.arguments)}, in the state {state}. "
+            "A property may hold only because time stands still during this fault. Let the tick "
+            "wait only for steps that the fault leaves possible."
+        )
+    for attribute, value, result in unreached_values(results):
+        how = "was not seen to have" if result.is_undecided else "never has"
+        yield f"{attribute} {how} the value {spelling(value)}{_sizes([result])}."
 
 
 def _ends_with_parameters(results: Sequence[Result]) -> list[str]:
@@ -428,7 +452,7 @@ def _warnings(results: Sequence[Result]) -> Iterator[Finding]:
                 text += " If the state can grow without end, add a @q.constraint too."
             yield _finding(Mark.WARNING, text, [result])
     yield from (_finding(Mark.WARNING, _unseen(r), [r]) for r in _unseen_results(results))
-    texts = [*_without_start(results), *_ends_with_parameters(results)]
+    texts = [*_without_start(results), *_ends_with_parameters(results), *_weaknesses(results)]
     instance = scenario_of(results[0]).instance
     if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, *LIVENESS, Role.SOMETIMES, Role.END):
         texts.append("there is no property; mark a method with @q.always.")
