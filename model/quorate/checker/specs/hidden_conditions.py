@@ -53,7 +53,7 @@ def _fails_with_finer_tick(instance: SpecInstance, method: str) -> bool:
             search = RaceSearch(spec.system, {method: claim}, model.sizes, ())
             # A deep search is slow, and seldom pays unless an action waits for `now > deadline`.
             guards = (g.text for g in spec.requirements if {*g.actions} - {*ticks_of(instance)})
-            is_strict = any(re.search(r"[<>] ", guard) for guard in guards)
+            is_strict = any(re.search(r"[<>](?!=)", guard) for guard in guards)
             for _ in range(1 + (_LONG_RACE if is_strict else _SHORT_RACE)):
                 search.deepen((), remaining)
                 if any(replayed(model, race) is not None for race in search.unsafe.values()):
