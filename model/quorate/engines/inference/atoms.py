@@ -69,13 +69,6 @@ class Cube:
         return stages
 
     @property
-    def is_padded(self) -> bool:
-        """Whether a variable is only compared with others. Such a cube says that there are further
-        members, and often holds just because a small instance has too few."""
-        about_state = (literal for literal in self.literals if literal.atom.formula.symbols)
-        return bool(self.domains.keys() - {x for literal in about_state for x in literal.variables})
-
-    @property
     def cost(self) -> tuple[int, int]:
         atoms = sum(literal.atom.cost for literal in self.literals)
         return len(self.literals), atoms + len(self.domains)

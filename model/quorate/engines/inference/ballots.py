@@ -43,22 +43,17 @@ class Ballots:
         later = _second(ballot.domain)
         is_earlier = self._quorums.orders[ballot.domain](ballot, later)
         later_vote = fo.substituted(vote, {ballot: later})
-        # Some systems count the members that have not answered yet.
-        for counted in (lambda members: members, fo.not_):
-            sets = (may_vote, vote, fo.or_(vote, may_vote))
-            known = len(self.lemmas)
-            for tests in zip(*(self._quorums.tests(voter, counted(x)) for x in sets), strict=True):
-                is_open, has_won, may_win = map(fo.not_, tests) if self._grows(tests[0]) else tests
-                # Unlike a promise, a vote is cast only after the earlier ballots were closed.
-                if self._occurs(is_earlier, later_vote, is_open):
-                    continue
-                proposals = self._about_proposals(vote)
-                if lemmas := [*self._safe_proposals(is_earlier, later, may_win, proposals)]:
-                    self.lemmas += lemmas
-                    self.atoms[self._literal(may_win).atom] = None
-                    self._add_chosen(has_won, ballot, proposals)
-            if len(self.lemmas) > known:
-                return
+        sets = (may_vote, vote, fo.or_(vote, may_vote))
+        for tests in zip(*(self._quorums.tests(voter, members) for members in sets), strict=True):
+            is_open, has_won, may_win = map(fo.not_, tests) if self._grows(tests[0]) else tests
+            # Unlike a promise, a vote is cast only after the earlier ballots were closed.
+            if self._occurs(is_earlier, later_vote, is_open):
+                continue
+            proposals = self._about_proposals(vote)
+            if lemmas := [*self._safe_proposals(is_earlier, later, may_win, proposals)]:
+                self.lemmas += lemmas
+                self.atoms[self._literal(may_win).atom] = None
+                self._add_chosen(has_won, ballot, proposals)
 
     def _about_proposals(self, vote: Term) -> list[Term]:
         """The literals about what a voter reads when it votes, and what is written with that."""

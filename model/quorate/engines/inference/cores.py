@@ -169,10 +169,20 @@ class _Hard(NamedTuple):
 
 @fo.memoized
 def _as_hard(formula: Term, counted: frozenset[Domain]) -> _Hard | None:
-    variables = tuple(
-        fo.fresh(binder.arguments[0].domain) if _is_hard(binder, counted) else None
-        for binder in _universal(formula, True)
-    )
+    universal = [*_universal(formula, True)]
+
+    def is_hard(binder: Term) -> bool:
+        """Whether its variable selects what is counted, or a witness."""
+        bound = binder.arguments[0]
+        inner = [part for part in fo.subterms([binder]) if part not in universal]
+        sums = [part for part in inner if part.op is Op.SUM]
+        has_witness = any(part.op in (Op.FORALL, Op.EXISTS) for part in inner)
+        # A member of a counted sort is often found by a law of counting, and then has no name.
+        selects_witness = has_witness and (bool(sums) or bound.domain not in counted)
+        is_nameable = isinstance(bound.domain, fo.Members) or bound.domain == fo.Numbers()
+        return is_nameable and (selects_witness or any(bound in total.free for total in sums))
+
+    variables = tuple(fo.fresh(x.arguments[0].domain) if is_hard(x) else None for x in universal)
     return _Hard(formula, variables, instantiated(formula, variables)) if any(variables) else None
 
 
@@ -184,31 +194,6 @@ def _universal(part: Term, is_positive: bool) -> Iterator[Term]:
     elif part.op is (Op.FORALL if is_positive else Op.EXISTS):
         yield part
         yield from _universal(part.arguments[1], is_positive)
-
-
-def _is_hard(binder: Term, counted: frozenset[Domain]) -> bool:
-    """Whether its variable selects what is counted, or a witness.
-
-    A member of a `counted` sort is often found by a law of counting, and then has no name.
-    """
-    bound, body = binder.arguments
-    inner = [part for part in fo.subterms([body]) if part.op in fo.BINDERS]
-    witnesses = [
-        part for part in inner if part.op in (Op.FORALL, Op.EXISTS) and _has_witness(binder)
-    ]
-    if bound.domain != fo.Numbers() and not isinstance(bound.domain, fo.Members):
-        return False
-    if any(part.op is Op.SUM and bound in part.free for part in inner):
-        return True
-    return bool(witnesses) and (bound.domain not in counted or any(x.op is Op.SUM for x in inner))
-
-
-def _has_witness(binder: Term) -> bool:
-    universal = binder if binder.op is Op.FORALL else fo.not_(binder)
-    opened = instantiated(
-        universal, [fo.fresh(x.arguments[0].domain) for x in _universal(universal, True)]
-    )
-    return skolemized([opened]) != [opened]
 
 
 def _names(model: Scope, terms: Sequence[Term]) -> Iterator[_Names]:

@@ -2,8 +2,8 @@
 an integer, its lane, belongs to one state."""
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence, Set
-from functools import cached_property, partial, reduce
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence, Set
+from functools import cached_property, reduce
 from itertools import chain
 from operator import or_
 from random import Random
@@ -103,7 +103,7 @@ class _Action:
 
     def __init__(self, graph: Aig, step: Step) -> None:
         self.step, self._guard = step, graph.new_gates([step.guard], set())
-        self.writes = graph.new_gates(step.writes.values(), set())
+        self._writes = graph.new_gates(step.writes.values(), set())
         groups = (*step.entries, *step.scalars)
         reads = {signal // 2: 1 << n for n, group in enumerate(groups) for signal in group}
         for gate, left, right in self._guard:
@@ -164,6 +164,17 @@ class _Action:
                     redrawn[place] |= false
         return wanted & values[self.step.guard]
 
+    def take(self, values: Values, lanes: Lanes, idle: Values) -> None:
+        """Updates the state in these lanes, except where one of the inputs is `idle`."""
+        for signal in idle.keys() & chain(*self.step.scalars):
+            lanes &= ~(values[signal] & idle[signal])
+        if lanes:
+            evaluate(self._writes, values, values[TRUE])
+            writes = self.step.writes.items()
+            for latch, flip in [(x, (values[x] ^ values[y]) & lanes) for x, y in writes]:
+                values[latch] ^= flip
+                values[latch + 1] ^= flip
+
     def _message(self, values: Values, lanes: Lanes, random: Random) -> Values:
         """Inputs for a message that was sent. Guessing its fields would rarely hit one."""
         messages, inputs = [*self.step.messages], defaultdict[Signal, Lanes](int)
@@ -183,89 +194,60 @@ class Simulator:
         self._instance, self._random = instance, random
         self._actions = [_Action(instance.graph, step) for step in instance.steps]
 
-    def run(self, starts: Sequence[State], width: int, rounds: int) -> Samples:
-        """Simulates `width` runs, a multiple of 8. A round tries every action, and is sampled
-        once."""
-        return self._sampled(starts, width, partial(self._plain_rounds, width, rounds))
-
-    def climb(self, starts: Sequence[State], width: int, ordered: Container[Domain]) -> Samples:
-        """Simulates runs that try the members of the `ordered` sorts one after another. An ordinary
-        run soon picks the highest ballot, after which little happens in the lower ones."""
-        return self._sampled(starts, width, partial(self._climbing_rounds, width, ordered))
-
-    def _plain_rounds(self, width: int, rounds: int, values: Values) -> Iterator[None]:
-        random = self._random
-        # Each run has actions that it takes rarely, or those that reset the state would dominate.
-        actions = [(action, random.getrandbits(width)) for action in self._actions]
-        for _ in range(rounds):
-            random.shuffle(actions)
-            for action, frequent in actions:
-                rarely = random.getrandbits(width) & random.getrandbits(width)
-                self._take(
-                    action, values, random.getrandbits(width) & (frequent | rarely), set(), {}
-                )
-            yield
-
-    def _climbing_rounds(
-        self, width: int, ordered: Container[Domain], values: Values
-    ) -> Iterator[None]:
-        instance, random = self._instance, self._random
-        members = {
-            signal: (symbol.result, member)
-            for step in instance.steps
-            for symbol, table in step.frame.tables.items()
-            if isinstance(symbol.result, Members | Numbers) and not symbol.arguments
-            if symbol not in instance.now.tables
-            for member, signal in table[()].items()
-        }
-        ranks = {signal: rank for signal, (sort, rank) in members.items() if sort in ordered}
-
-        def most_runs() -> Lanes:
-            return random.getrandbits(width) | random.getrandbits(width)
-
-        for highest in sorted(set(ranks.values())) or [0]:
-            barred = {signal for signal, rank in ranks.items() if rank > highest}
-            actions = [(action, most_runs()) for action in self._actions]
-            active = {member: most_runs() for member in dict.fromkeys(members.values())}
-            idle = {signal: ~active[member] for signal, member in members.items()}
-            for number in range(1, 4 * (4 + max(instance.sizes.values())) + 1):
-                for action, allowed in random.sample(actions, len(actions)):
-                    self._take(action, values, allowed & most_runs(), barred, idle)
-                if number % 4 == 0:
-                    yield
-
-    def _take(
-        self, action: _Action, values: Values, wanted: Lanes, barred: Set[Signal], idle: Values
-    ) -> None:
-        taken = action.possible(values, wanted, self._random, barred)
-        for signal in idle.keys() & chain(*action.step.scalars):
-            taken &= ~(values[signal] & idle[signal])
-        if taken:
-            evaluate(action.writes, values, values[TRUE])
-            writes = action.step.writes.items()
-            for latch, flip in [(x, (values[x] ^ values[y]) & taken) for x, y in writes]:
-                values[latch] ^= flip
-                values[latch + 1] ^= flip
-
-    def _sampled(
-        self, starts: Sequence[State], width: int, rounds: Callable[[Values], Iterator[None]]
+    def run(
+        self, starts: Sequence[State], width: int, rounds: int, ballots: Container[Domain] = ()
     ) -> Samples:
-        """The starts, and the states whenever `rounds` yields."""
+        """Simulates `width` runs, a multiple of 8. A round tries every action.
+
+        The runs climb the members of the sorts in `ballots`, with so many rounds for each. They
+        would otherwise soon pick the highest ballot, after which little happens in the lower ones.
+        """
+        random, everywhere = self._random, (1 << width) - 1
         latches = dict.fromkeys(self._instance.latches, 0)
         for state, lanes in zip(starts, _shares(len(starts), width), strict=False):
             for latch in state:
                 latches[latch] |= lanes
-        values, count = with_negations(latches, (1 << width) - 1), 0
-        sampled: dict[Signal, list[bytes]] = {latch: [] for latch in latches}
-        for _ in chain([None], rounds(values)):
-            self._instance.spend()
-            count += width
-            for latch, parts in sampled.items():
-                parts.append(values[latch].to_bytes(width // 8, "little"))
-        joined = {
-            latch: int.from_bytes(b"".join(parts), "little") for latch, parts in sampled.items()
-        }
+        values, count = with_negations(latches, everywhere), width
+        sampled = {x: [lanes.to_bytes(width // 8, "little")] for x, lanes in latches.items()}
+        for barred, idle in self._phases(width, ballots) if ballots else [(set(), {})]:
+            # Each run takes some actions rarely, or those that reset the state would dominate.
+            actions = [(action, random.getrandbits(width)) for action in self._actions]
+            for number in range(1, rounds + 1):
+                self._instance.spend()
+                random.shuffle(actions)
+                for action, frequent in actions:
+                    rarely = random.getrandbits(width) & random.getrandbits(width)
+                    wanted = (everywhere if ballots else random.getrandbits(width)) & (
+                        frequent | rarely
+                    )
+                    action.take(values, action.possible(values, wanted, random, barred), idle)
+                if not ballots or number % 4 == 0:
+                    count += width
+                    for latch, parts in sampled.items():
+                        parts.append(values[latch].to_bytes(width // 8, "little"))
+        joined = {x: int.from_bytes(b"".join(parts), "little") for x, parts in sampled.items()}
         return Samples(self._instance, joined, count, width)
+
+    def _phases(
+        self, width: int, ballots: Container[Domain]
+    ) -> Iterator[tuple[Set[Signal], Values]]:
+        """For each ballot, yields the inputs that name a higher one, and the runs in which each
+        input is idle, because its member sits out."""
+        instance, random = self._instance, self._random
+        members = {
+            signal: (symbol.result, member)
+            for action, step in zip(instance.system.actions, instance.steps, strict=True)
+            for symbol in action.parameters
+            if isinstance(symbol.result, Members | Numbers) and not symbol.arguments
+            for member, signal in step.frame.tables[symbol][()].items()
+        }
+        ranks = {signal: rank for signal, (sort, rank) in members.items() if sort in ballots}
+        for highest in sorted(set(ranks.values())) or [0]:
+            idle = {
+                x: random.getrandbits(width) & random.getrandbits(width) for x in members.values()
+            }
+            barred = {signal for signal, rank in ranks.items() if rank > highest}
+            yield barred, {signal: idle[member] for signal, member in members.items()}
 
 
 def bits(mask: int) -> Iterator[int]:

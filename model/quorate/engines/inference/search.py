@@ -77,11 +77,7 @@ class _Size:
                 break
             starts[start] = None
         self.starts = list(starts)
-        self.samples: list[Samples] = []
-        if starts and ballots:
-            self.samples.append(self.simulator.climb(self.starts, _RUNS, ballots))
-        elif starts:
-            self.samples.append(self.simulator.run(self.starts, _RUNS, _ROUNDS))
+        self.samples = [self.simulator.run(self.starts, _RUNS, _ROUNDS, ballots)] if starts else []
 
 
 class Inference:

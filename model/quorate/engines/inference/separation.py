@@ -110,7 +110,7 @@ class Separator:
         while allowed:
             literal = allowed & -allowed
             refutation = self._refuted(chosen | literal)
-            if refutation is None and not self._cube(chosen | literal).is_padded:
+            if refutation is None:
                 self._nodes = min(self._nodes, _NODES // 20)
                 yield chosen | literal
             allowed &= ~literal if refutation is None else refutation
