@@ -23,6 +23,7 @@ from quorate.spec.language import Role
 from quorate.spec.printing import lemma_source
 from quorate.spec.reading import is_built_in
 from quorate.system import Always, EachStep, Lemma, Property, Proved, System, Unknown
+from quorate.system.cpu_time import countdown
 from quorate.system.first_order.grounding import Grounding, TooLarge
 from quorate.system.first_order.terms import (
     TRUE,
@@ -93,7 +94,11 @@ class LemmaFinder:
         kept = {sort: size for sort, size in fixed.items() if sort not in reduced}
         # A claim about many members may well be false of one or two.
         smallest = 3 if reduced else 1
+        # Quorum sizes rarely need more than the few numbers of ordinary inference, which is faster.
+        is_quick = self.needs_arithmetic and not self.numbers.durations
+        briefly = countdown(remaining_seconds() / 8)
         for lemmas in chain(
+            islice(self._inference.proposals(claim, kept, briefly, smallest, 1), int(is_quick)),
             self.about_numbers(claim, kept, remaining_seconds),
             self._inference.proposals(claim, kept, remaining_seconds, smallest, turns),
         ):

@@ -48,7 +48,9 @@ class CoreFinder:
         self, formulas: Sequence[Term], seconds: float
     ) -> Iterator[Unsatisfiable | Undecided]:
         """Yields guesses from larger and larger instances, if any formula is hard."""
-        self._remaining = countdown(seconds)
+        if any(fo.POSITIONS in symbol.arguments for symbol in self._system.variables):
+            return  # Lists make an instance too large.
+        self._remaining = countdown(seconds / 2)
         parts = (_as_hard(formula, self._counted) for formula in formulas)
         hard = {part.hypothesis: part for part in parts if part}
         easy = tuple(index for index, formula in enumerate(formulas) if formula not in hard)
