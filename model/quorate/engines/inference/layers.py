@@ -33,6 +33,7 @@ class Layer(NamedTuple):
     voters: int | None = None
     relaxed: Sequence[Samples] = ()
     is_focused: bool = False
+    required: tuple[Atom, ...] = ()
 
 
 def layers_and_guesses(
@@ -54,7 +55,8 @@ def layers_and_guesses(
         *filter(None, (_any_report(symbol, quorums) for symbol in system.variables)),
     )
     counts = (x for x in atoms if x.formula.height == 1 and x.formula.symbols <= quorums.counted)
-    with_quorums = (*local, *ballots.atoms, *counts)
+    about_quorums = (*ballots.atoms, *counts)
+    with_quorums = (*local, *about_quorums)
     relaxed = [samples for shape in _RELAXED_SHAPES for samples in sampled(quorums.relaxed, shape)]
     voters = max(
         sum(inner(domain) in quorums.voters for domain in (*symbol.arguments, symbol.result))
@@ -62,10 +64,10 @@ def layers_and_guesses(
     )
     layers = (
         Layer(local, 2, voters, relaxed),
-        Layer(with_quorums, 2, voters, is_focused=True),
+        Layer(with_quorums, 2, voters, is_focused=True, required=about_quorums),
         Layer(local, 6, voters, relaxed, is_focused=True),
         Layer(local, 3, voters, relaxed),
-        Layer(with_quorums, 2, voters),
+        Layer(with_quorums, 2, voters, required=about_quorums),
         Layer(local, 6, voters, relaxed),
         Layer(with_quorums, 5, voters - 1),
     )

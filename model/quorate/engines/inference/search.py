@@ -320,14 +320,16 @@ class _Attempt:
         instance, quorums = size.instance, self._inference.quorums
         sorts = (sort for sort in instance.system.sorts if sort in quorums.voters)
         voters = [element for sort in sorts for element in instance.elements(sort)]
-        for atoms, longest, named, relaxed, is_focused in self._plan.layers:
+        for atoms, longest, named, relaxed, is_focused, required in self._plan.layers:
             ignored = size.solver.bystanders if is_focused else set()
             unnamed = 0 if named is None else max(len(voters) - named, 0)
             for hidden in map(frozenset, combinations(voters, unnamed)):
-                key = (size, atoms, hidden)
+                key = (size, atoms, hidden, required)
                 if key not in self._separators:
                     samples = partial(chain, relaxed, self._samples)
-                    separator = Separator(instance, atoms, samples, self._witnesses, hidden)
+                    separator = Separator(
+                        instance, atoms, samples, self._witnesses, hidden, required
+                    )
                     self._separators[key] = separator
                 yield self._separators[key].cube(state, longest, ignored)
 
