@@ -95,8 +95,9 @@ class LemmaFinder:
         # A claim about many members may well be false of one or two.
         smallest = 3 if reduced else 1
         # Quorum sizes rarely need more than the few numbers of ordinary inference, which is faster.
-        is_quick = self.needs_arithmetic and not self.numbers.durations
-        briefly = countdown(remaining_seconds() / 8)
+        is_solving = self.spec and self.spec.instance.free
+        is_quick = self.needs_arithmetic and not (self.numbers.durations or is_solving)
+        briefly = countdown(remaining_seconds() * 2 / 3)
         for lemmas in chain(
             islice(self._inference.proposals(claim, kept, briefly, smallest, 1), int(is_quick)),
             self.about_numbers(claim, kept, remaining_seconds),

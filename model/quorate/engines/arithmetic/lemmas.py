@@ -24,7 +24,7 @@ from quorate.system.connectives import Not, Or
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Scope, rows, successor
 from quorate.system.first_order.grounding import TooLarge
-from quorate.system.first_order.small_counts import without_counting
+from quorate.system.first_order.small_counts import uncounted
 from quorate.system.first_order.terms import Interpretation, Invariant, StepInvariant, Term
 
 type Goal = Term | StepInvariant
@@ -86,7 +86,7 @@ class LemmaSearch:
         fixed: fo.Sizes,
     ) -> None:
         self._system, self._vocabulary, self.fixed = system, vocabulary, fixed
-        self._goal: Goal = _uncounted(claim.formula) if isinstance(claim, Invariant) else claim
+        self._goal: Goal = uncounted(claim.formula) if isinstance(claim, Invariant) else claim
         self._given = [self._goal] if isinstance(self._goal, Term) else []
         restated = [formula for formula in self._given if formula not in formulas_of([claim])]
         self._always_proposed = (*axioms(system), *restated)
@@ -241,11 +241,3 @@ class LemmaSearch:
         for candidates in self._candidates:
             broken += candidates.add_sample(state)
         self._lemmas = [lemma for lemma in self._lemmas if lemma not in broken]
-
-
-def _uncounted(formula: Term) -> Term:
-    """Say `len(leaders) <= 1` with quantifiers, a form that z3 can use for any size."""
-    if not formula.height:
-        return formula
-    rewritten = without_counting(formula, over_sorts=True)
-    return rewritten or fo.rebuilt(formula, tuple(map(_uncounted, formula.arguments)))

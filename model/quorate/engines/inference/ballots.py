@@ -60,13 +60,17 @@ class Ballots:
         actions, voters = self._quorums.system.actions, self._quorums.voters
         voting = [action for action in actions if vote.symbols & action.updates.keys()]
         own = {symbol for action in voting for symbol in action.updates}
-        read = {symbol for action in voting for symbol in action.guard.symbols} - own
-        read.update(*(action.updates for action in actions if read & action.updates.keys()))
+        read = {symbol for action in voting for symbol in action.guard.symbols}
+        read.update(*(x.updates for x in actions if (read - own) & x.updates.keys()))
+
+        def is_message(atom: Atom) -> bool:
+            return atom.formula.op is Op.APPLY and own.isdisjoint(atom.formula.symbols)
+
         atoms = (
             atom
             for atom in self._simple
-            if atom.formula.symbols <= read - own
-            if atom.formula.op is Op.APPLY or voters.isdisjoint(x.domain for x in atom.parameters)
+            if atom.formula.symbols <= read
+            if is_message(atom) or voters.isdisjoint(x.domain for x in atom.parameters)
         )
         return self._distinct(_facts(atoms))
 

@@ -38,23 +38,21 @@ class Layer(NamedTuple):
 
 def layers_and_guesses(
     quorums: Quorums,
-    atoms: Sequence[Atom],
+    atoms: Callable[[int], Sequence[Atom]],
     sampled: Callable[[fo.FirstOrderSystem, Shape], Sequence[Samples]],
 ) -> tuple[Sequence[Layer], Sequence[Cube]]:
     """The layers, best first, and the lemmas to start with. Both are empty if nobody votes."""
     system = quorums.system
     if not (quorums.voters and quorums.orders):
         return (), ()
-    simple = [atom for atom in atoms if not atom.formula.height]
+    simple = [x for x in atoms(1) if not x.formula.height or _is_voter_and_ballot(x, quorums)]
     ballots = Ballots(quorums, simple, [*sampled(system, (3, 3, 2)), *sampled(system, (2, 2, 2))])
     if not ballots.lemmas:
         return (), ()
     orders = set(total_orders(system))
-    local = (
-        *(atom for atom in simple if not atom.cost or atom.formula.data in orders),
-        *filter(None, (_any_report(symbol, quorums) for symbol in system.variables)),
-    )
-    counts = (x for x in atoms if x.formula.height == 1 and x.formula.symbols <= quorums.counted)
+    local = tuple(x for x in simple if not x.cost or x.formula.data in orders or x.formula.height)
+    reports = filter(None, (_any_report(symbol, quorums) for symbol in system.variables))
+    counts = (x for x in atoms(0) if x.formula.height == 1 and x.formula.symbols <= quorums.counted)
     about_quorums = (*ballots.atoms, *counts)
     with_quorums = (*local, *about_quorums)
     relaxed = [samples for shape in _RELAXED_SHAPES for samples in sampled(quorums.relaxed, shape)]
@@ -68,10 +66,17 @@ def layers_and_guesses(
         Layer(local, 6, voters, relaxed, is_focused=True),
         Layer(local, 3, voters, relaxed),
         Layer(with_quorums, 2, voters, required=about_quorums),
-        Layer(local, 6, voters, relaxed),
+        Layer((*local, *reports), 6, voters, relaxed),
         Layer(with_quorums, 5, voters - 1),
     )
     return layers, ballots.lemmas
+
+
+def _is_voter_and_ballot(atom: Atom, quorums: Quorums) -> bool:
+    """Whether it is like "the voter has joined a ballot above this one"."""
+    domains = {parameter.domain for parameter in atom.parameters}
+    is_pair = len(atom.parameters) == 2 and domains & quorums.voters and domains & {*quorums.orders}
+    return bool(is_pair) and atom.formula.op in (fo.Op.EXISTS, fo.Op.FORALL)
 
 
 def _any_report(message: fo.Symbol, quorums: Quorums) -> Atom | None:

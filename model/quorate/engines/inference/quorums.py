@@ -1,6 +1,6 @@
 """How a system uses quorums: who votes, how many votes are enough, and what orders the ballots."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
 
@@ -20,6 +20,7 @@ class Quorums:
     """Quorums are either counted, or the members of a sort with an axiom that any two meet."""
 
     system: FirstOrderSystem
+    properties: Sequence[Term] = ()
 
     @cached_property
     def voters(self) -> frozenset[Domain]:
@@ -54,7 +55,7 @@ class Quorums:
     def tests(self, member: Term, condition: Term) -> list[Term]:
         """Each of the system's tests for a quorum, applied to the members with the condition."""
         tests = []
-        for test in filter(_compares_counts, subterms(formulas(self.system))):
+        for test in filter(_compares_counts, subterms([*formulas(self.system), *self.properties])):
             for count in subterms([test]):
                 if count.op is Op.SUM and self._counts_voters(test, count, member.domain):
                     bound, summand = count.arguments

@@ -29,6 +29,7 @@ from quorate.engines.inference.quorums import Quorums, Shape
 from quorate.engines.inference.samples import Lanes, Samples, Simulator
 from quorate.engines.inference.separation import Separator
 from quorate.engines.inference.solver import Solver
+from quorate.system.first_order.small_counts import uncounted
 from quorate.system.first_order.terms import (
     Domain,
     FirstOrderSystem,
@@ -90,8 +91,9 @@ class Inference:
     def __init__(
         self, system: FirstOrderSystem, properties: Iterable[Invariant | StepInvariant]
     ) -> None:
-        self.system, self._vocabulary = system, Vocabulary(system, formulas_of(properties))
-        self.quorums = Quorums(system)
+        claims = formulas_of(properties)
+        self.system, self._vocabulary = system, Vocabulary(system, claims)
+        self.quorums = Quorums(system, claims)
         self.axioms = [*map(violation, axioms(system))]
         self.lemmas = [*self.axioms, *(violation(lemma.formula) for lemma in system.lemmas)]
         self._sizes: dict[Hashable, _Size] = {}
@@ -109,7 +111,8 @@ class Inference:
         in `fixed` have these sizes, and the others at least `smallest` members. It ends when a run
         breaks the claim, no lemmas are found, or the time or the `turns` are over."""
         self._remaining_seconds = remaining_seconds
-        goal = violation(claim.formula) if isinstance(claim, Invariant) else claim
+        goal = violation(uncounted(claim.formula)) if isinstance(claim, Invariant) else claim
+        is_restated = isinstance(claim, Invariant) and uncounted(claim.formula) is not claim.formula
         stages, proposed = self._stages(fixed, smallest), set[frozenset[Term]]()
         plans = [partial(self._layered_plan, fixed, smallest)]
         plans += (partial(self._plain_plan, stages, *kind) for kind in self._attempts)
@@ -121,7 +124,9 @@ class Inference:
                     while attempt.proves(turn * _TURN):
                         needed = attempt.pruned()
                         self.lemmas = list(dict.fromkeys([*self.lemmas, *needed]))
-                        lemmas = dict.fromkeys(c.lemma for c in needed if c is not goal)
+                        lemmas = dict.fromkeys(
+                            c.lemma for c in needed if is_restated or c is not goal
+                        )
                         if frozenset(lemmas) not in proposed:
                             proposed.add(frozenset(lemmas))
                             yield tuple(lemmas)
@@ -149,9 +154,7 @@ class Inference:
 
         if len(fixed) == len(self.system.sorts):
             return _Plan((), ())
-        layers, guesses = layers_and_guesses(
-            self.quorums, self.atoms(0), lambda *x: size(*x).samples
-        )
+        layers, guesses = layers_and_guesses(self.quorums, self.atoms, lambda *x: size(*x).samples)
         stages = [(size(self.system, shape) for shape in shapes) for shapes in SHAPES if layers]
         return _Plan(layers, stages, guesses)
 
@@ -246,7 +249,9 @@ class _Attempt:
         """The lemmas that the goal needs, without those that the others make unnecessary."""
         kept, supports = self._needed(), self._supports
         for lemma in sorted(kept, key=lambda cube: cube.cost, reverse=True):
-            if lemma in self._given or lemma in self._plan.guesses:
+            # Beside the guesses, a spare lemma without a count costs z3 less than this loop.
+            is_cheap = self._plan.guesses and not any(x.atom.formula.height for x in lemma.literals)
+            if is_cheap or lemma in self._given or lemma in self._plan.guesses:
                 continue
             others, changed = [cube for cube in kept if cube is not lemma], {}
             for (user, size), support in supports.items():
@@ -327,10 +332,9 @@ class _Attempt:
                 key = (size, atoms, hidden, required)
                 if key not in self._separators:
                     samples = partial(chain, relaxed, self._samples)
-                    separator = Separator(
-                        instance, atoms, samples, self._witnesses, hidden, required
+                    self._separators[key] = Separator(
+                        instance, atoms, samples, self._witnesses, hidden=hidden, required=required
                     )
-                    self._separators[key] = separator
                 yield self._separators[key].cube(state, longest, ignored)
 
     def _explore(self) -> None:

@@ -32,6 +32,7 @@ class Separator:
         atoms: Sequence[Atom],
         samples: Callable[[], Iterable[Samples]],
         witnesses: list[tuple[Samples, Lanes]],
+        *,
         hidden: Set[int] = frozenset(),
         required: Container[Atom] = (),
     ) -> None:

@@ -30,6 +30,14 @@ def without_counting(term: Term, *, over_sorts: bool = False) -> Term | None:
     return None
 
 
+def uncounted(formula: Term) -> Term:
+    """Say `len(leaders) <= 1` with quantifiers, a form that z3 can use for any size."""
+    if not formula.height:
+        return formula
+    rewritten = without_counting(formula, over_sorts=True)
+    return rewritten or fo.rebuilt(formula, tuple(map(uncounted, formula.arguments)))
+
+
 def _counted(term: Term, *, over_sorts: bool) -> tuple[list[Term], Term] | None:
     """Return the variables and the condition of a finite count, usually over the integers."""
     variables = []
