@@ -21,6 +21,7 @@ from quorate.checker.specs.model import SpecModel
 from quorate.engines import ic3, integers
 from quorate.engines.circuit import Circuit, aiger
 from quorate.engines.contract import Remaining, Searcher
+from quorate.engines.inference.atoms import conjuncts
 from quorate.families.windows.claims import claims_about
 from quorate.families.windows.readers import read_cluster
 from quorate.spec.language import Role
@@ -77,12 +78,16 @@ def _without_lemmas(file: str, title: str) -> Callable[[Remaining], str]:
     return lambda remaining: _word(decide(Checker(system, remaining), asked, claim.depth_bound))
 
 
-def _any_size(file: str) -> Callable[[Remaining], str]:
+def _any_size(file: str, *, is_whole: bool = True) -> Callable[[Remaining], str]:
     problem = read_vmt(Path(file).read_text(encoding="utf-8"), Path(file).stem, file)
-    model = AnySizeModel(problem.system, {claim.name: claim for claim in problem.properties})
+    claims = [
+        claim if is_whole else replace(claim, formula=conjuncts(claim.formula)[0])
+        for claim in problem.properties
+    ]
+    model = AnySizeModel(problem.system, {claim.name: claim for claim in claims})
 
     def prove(remaining: Remaining) -> str:
-        verdicts = map(AnySizeProver(model, remaining).prove, problem.properties)
+        verdicts = map(AnySizeProver(model, remaining).prove, claims)
         return UNDECIDED if any(isinstance(verdict, Unknown) for verdict in verdicts) else PROVED
 
     return prove
@@ -93,6 +98,7 @@ JOBS: dict[str, Callable[..., Callable[[Remaining], str]]] = {
     "spacer": partial(_engine, integers.spacer),
     "without-lemmas": _without_lemmas,
     "any-size": _any_size,
+    "first-conjunct": partial(_any_size, is_whole=False),
 }
 """Each reads its problem, and returns what is timed."""
 

@@ -285,6 +285,19 @@ def ivybench(bench: Bench) -> Iterator[str]:
     proved = sum(run.is_proved for run in runs.values())
     yield f"- {proved} of {len(runs)} are proved for any finite size."
     yield from _share(bench, runs)
+    unproved = (name for name, run in runs.items() if not run.is_proved)
+    safe = [name for name in unproved if bench.job("first-conjunct", files[name]).is_proved]
+    yield f"- {proved + len(safe)} are proved if the first conjunct of a property is enough."
+
+
+def paxos(bench: Bench) -> Iterator[str]:
+    yield _head("variant", "for any size", "CPU s", "broken twin", "CPU s")
+    for file in sorted(SPECS.glob("paxos_variants/*/*.py")):
+        correct, twin = (
+            bench.check_at_defaults(file, "--timeout=25", "--jobs=1", f"--const=bug={bug}")
+            for bug in (False, True)
+        )
+        yield _row(f"{file.parent.name}/{file.stem}", *correct.cells[:2], *twin.cells[:2])
 
 
 def states(bench: Bench) -> Iterator[str]:
@@ -313,6 +326,7 @@ PARTS: Mapping[str, tuple[Callable[[Bench], Iterator[str]], str]] = {
     "engines": (engines, ""),
     "windows": (windows, ""),
     "ivybench": (ivybench, "ivybench"),
+    "paxos": (paxos, ""),
     "states": (states, "TLC"),
 }
 """Each with the peer without which it has nothing to show."""
