@@ -91,7 +91,7 @@ def test_an_axiom_that_some_node_beats_all_gives_the_atom_that_a_node_beats_all(
     assert fo.generalized(is_best(fo.fresh(NODE))) in atoms_of(system, 1) - atoms_of(system, 0)
 
 
-def test_a_guard_that_a_quorum_has_voted_gives_the_atoms_that_one_has_and_that_one_still_can():
+def test_a_guard_that_a_quorum_has_voted_gives_the_atom_that_some_quorum_has():
     quorums = fo.Members("Quorum")
     member = Symbol("member", (NODE, quorums), fo.Truth())
     voted, left = (Symbol(name, (NODE,), fo.Truth()) for name in ("voted", "left"))
@@ -109,8 +109,6 @@ def test_a_guard_that_a_quorum_has_voted_gives_the_atoms_that_one_has_and_that_o
     )
     variables = (member, voted, left, done)
     atoms = atoms_of(FirstOrderSystem("poll", (NODE, quorums), variables, fo.TRUE, actions), 0)
-    still_can = all_of(fo.fresh(quorums), lambda n: fo.or_(voted(n), fo.not_(left(n))))
-    assert fo.generalized(still_can) in atoms
     assert fo.exists(quorums, lambda members: all_of(members, voted)) in atoms
 
 

@@ -7,6 +7,7 @@ an obligation undecided. The code that chooses is therefore not trusted.
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
+from quorate.errors import EvidenceError
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import Op, Symbol, Term
 from quorate.system.first_order.translation import RESERVED, skolemized_from, within
@@ -22,18 +23,18 @@ class Instantiation(NamedTuple):
 
 
 def instances(hypotheses: Sequence[Term], instantiations: Iterable[Instantiation]) -> list[Term]:
-    """The instances, with a new constant for each outer existential quantifier. Raises `ValueError`
-    or `TypeError` for one that need not follow from the hypotheses."""
+    """The instances, with a new constant for each outer existential quantifier. Raises
+    `EvidenceError` for one that need not follow from the hypotheses."""
     results, mentioned = list[Term](), set[Symbol]()
     for number, hypothesis, terms in instantiations:
         prefix = f"{RESERVED}{number:d}."
         mentioned.update(symbol for term in filter(None, terms) for symbol in term.symbols)
         if hypothesis not in hypotheses:
-            raise ValueError("a hint instantiates a formula that is not a hypothesis")
+            raise EvidenceError("a hint instantiates a formula that is not a hypothesis")
         if any(term.free for term in filter(None, terms)):
-            raise ValueError("a hint instantiates a hypothesis with a variable")
+            raise EvidenceError("a hint instantiates a hypothesis with a variable")
         if any(symbol.name.startswith(prefix) for symbol in mentioned):
-            raise ValueError("a hint has a witness that is not new")
+            raise EvidenceError("a hint has a witness that is not new")
         results.append(skolemized_from(instantiated(hypothesis, terms), prefix, 0)[0])
         mentioned |= results[-1].symbols
     return results
@@ -54,7 +55,7 @@ def instantiated(formula: Term, terms: Iterable[Term | None]) -> Term:
         (bound, body), term = part.arguments, next(remaining, None)
         value = term or fo.fresh(bound.domain)
         if fo.unbounded(value.domain) != fo.unbounded(bound.domain):
-            raise TypeError("a hint instantiates a hypothesis with a term of another sort")
+            raise EvidenceError("a hint instantiates a hypothesis with a term of another sort")
         body = visit(body, is_positive, {**values, bound: value})
         if term is None:
             return fo.bind(part.op, value, body)
