@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from quorate.checker.claim_files import load_specs
 from quorate.checker.deciding.any_size import AnySizeProver
 from quorate.checker.specs.files import Settings, SpecScenario
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.solvers import recheck, solvers
 from quorate.evidence.first_order_data import claim_data, hints_data
-from quorate.spec.reading import load_specs
 from quorate.system import Unknown
 from quorate.system.cpu_time import countdown
 from tests.sweeping import more

@@ -11,12 +11,12 @@ from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import evaluate
 from quorate.system.first_order.instantiation import Instantiation, instances, instantiated
 from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
-from tests.evidence.elections import NODE, election, every
+from tests.evidence.elections import NODE, election
 
 LEADS = fo.Symbol("leads", (NODE,), fo.Truth())
 KNOWS = fo.Symbol("knows", (NODE, NODE), fo.Truth())
 FIRST, SECOND = (fo.Symbol(name, (), NODE) for name in ("first", "second"))
-ALL_LEAD = every(lambda node: LEADS(node))
+ALL_LEAD = fo.forall(NODE, LEADS)
 HAS_ANOTHER = fo.forall(NODE, lambda x: fo.exists(NODE, lambda y: fo.not_(fo.equal(x, y))))
 
 
@@ -64,7 +64,7 @@ def test_a_hint_that_need_not_follow_is_refused(hints, reason):
 
 
 @st.composite
-def formulas(draw, members=(FIRST(),), depth=3):
+def formulas(draw, members, depth=3):
     kind = draw(st.sampled_from(["atom", "not", "and", "or", "iff", "forall", "exists"]))
     if kind == "atom" or not depth:
         return KNOWS(draw(st.sampled_from(members)), draw(st.sampled_from(members)))
@@ -77,7 +77,7 @@ def formulas(draw, members=(FIRST(),), depth=3):
     return {"and": fo.and_, "or": fo.or_, "iff": fo.equal}[kind](left, right)
 
 
-@given(formulas(), st.lists(st.sampled_from([None, FIRST(), SECOND()]), max_size=4))
+@given(formulas([FIRST()]), st.lists(st.sampled_from([None, FIRST(), SECOND()]), max_size=4))
 def test_every_model_of_a_formula_satisfies_its_instances(formula, terms):
     instance = instantiated(formula, terms)
     for bits in range(16):
@@ -88,7 +88,7 @@ def test_every_model_of_a_formula_satisfies_its_instances(formula, terms):
 
 
 def test_wrong_advice_does_not_hide_a_model():
-    def adviser(goal, seconds):
+    def adviser(*_):
         yield Unsatisfiable((), ())
         yield Unsatisfiable((0,), (), (Instantiation(0, HAS_ANOTHER, (FIRST(),)),))
 
@@ -97,7 +97,7 @@ def test_wrong_advice_does_not_hide_a_model():
 
 @pytest.mark.slow
 def test_instances_that_prove_a_majority_do_not_prove_a_half():
-    def adviser(goal, seconds):
+    def adviser(goal, _):
         nodes = [x for x in fo.subterms(goal) if x.op is fo.Op.APPLY and x.domain == NODE]
         named = [(formula, node) for formula in goal for node in nodes if not node.free]
         hints = (Instantiation(n, formula, (node,)) for n, (formula, node) in enumerate(named))
