@@ -6,6 +6,7 @@ a vote is never withdrawn, and a voter who has missed a ballot never gets that c
 """
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import reduce
 from itertools import product
 
 from quorate.engines.inference.atoms import Atom, Cube, Literal, as_atom, inner
@@ -44,7 +45,7 @@ class Ballots:
         is_earlier = self._quorums.orders[ballot.domain](ballot, later)
         later_vote = fo.substituted(vote, {ballot: later})
         sets = (may_vote, vote, fo.or_(vote, may_vote))
-        for tests in zip(*(self._quorums.tests(voter, members) for members in sets), strict=True):
+        for tests in zip(*(self._quorums.tests(voter, members) for members in sets), strict=False):
             is_open, has_won, may_win = map(fo.not_, tests) if self._grows(tests[0]) else tests
             # Unlike a promise, a vote is cast only after the earlier ballots were closed.
             if self._occurs(is_earlier, later_vote, is_open):
@@ -106,16 +107,12 @@ class Ballots:
             if ballot in fact.free and not fact.free <= has_voted.free
             if all(x is _first(x.domain) for x in fact.free) and self._grows(fact)
         )
-        for proposal, hidden in [(fo.TRUE, None), *product((fo.TRUE, *proposed), [ballot])]:
-            chosen = fo.and_(proposal, has_voted)
-            for variable in fo.free_in_order(chosen):
-                if (
-                    variable is hidden
-                    or variable.data == QUORUM
-                    or variable.domain in self._quorums.voters
-                ):
-                    chosen = fo.bind(Op.EXISTS, variable, chosen)
-            self.atoms[self._literal(chosen).atom] = None
+        in_some_ballot = (fo.and_(proposal, has_voted) for proposal in (fo.TRUE, *proposed))
+        for chosen in (has_voted, *(fo.bind(Op.EXISTS, ballot, x) for x in in_some_ballot)):
+            free = fo.free_in_order(chosen)
+            hidden = (x for x in free if x.data == QUORUM or x.domain in self._quorums.voters)
+            closed = reduce(lambda body, x: fo.bind(Op.EXISTS, x, body), hidden, chosen)
+            self.atoms[self._literal(closed).atom] = None
 
     def _is_about_values(self, fact: Term) -> bool:
         """Lemmas about ballots alone invite proofs by induction over them, which z3 cannot do."""

@@ -27,7 +27,7 @@ from quorate.system.first_order.terms import Domain, FirstOrderSystem, Op, Scala
 from quorate.system.first_order.translation import skolemized
 
 _SHAPES = ((4, 4, 2), (5, 5, 3))
-_REACH = 3
+_REACH, _LARGEST_FIXED_SIZE = 3, 5
 _MOST_INSTANCES, _MOST_ROWS = 60, 500
 
 type _Names = dict[Domain, dict[Scalar, Term]]
@@ -48,8 +48,9 @@ class CoreFinder:
         self, formulas: Sequence[Term], seconds: float
     ) -> Iterator[Unsatisfiable | Undecided]:
         """Yields guesses from larger and larger instances, if any formula is hard."""
-        if any(fo.POSITIONS in symbol.arguments for symbol in self._system.variables):
-            return  # Lists make an instance too large.
+        has_lists = any(fo.POSITIONS in symbol.arguments for symbol in self._system.variables)
+        if has_lists or max(self._fixed.values(), default=0) > _LARGEST_FIXED_SIZE:
+            return  # An instance would be too large.
         self._remaining = countdown(seconds / 2)
         parts = (_as_hard(formula, self._counted) for formula in formulas)
         hard = {part.hypothesis: part for part in parts if part}

@@ -20,13 +20,14 @@ SHAPES = (
 )
 """The instances of each stage. With fewer than five ballots, a lemma can hold just because a chain
 of earlier ballots ends."""
+_GUESSING_SHAPES = ((3, 3, 2), (2, 2, 2))
 _RELAXED_SHAPES = ((2, 4, 2), (2, 2, 3), (1, 5, 2))
 
 
 class Layer(NamedTuple):
     """A kind of lemma: its atoms, its greatest length, and how many `voters` it may name. It must
     also hold in the `relaxed` samples. If it `is_focused`, it may read only the variables that let
-    a step break the goal."""
+    a step break the goal. It has one of the `required` atoms, if there are any."""
 
     atoms: tuple[Atom, ...]
     longest: int
@@ -43,10 +44,12 @@ def layers_and_guesses(
 ) -> tuple[Sequence[Layer], Sequence[Cube]]:
     """The layers, best first, and the lemmas to start with. Both are empty if nobody votes."""
     system = quorums.system
-    if not (quorums.voters and quorums.orders):
+    shapes = _GUESSING_SHAPES if quorums.voters and quorums.orders else ()
+    samples = [samples for shape in shapes for samples in sampled(system, shape)]
+    if not samples:
         return (), ()
     simple = [x for x in atoms(1) if not x.formula.height or _is_voter_and_ballot(x, quorums)]
-    ballots = Ballots(quorums, simple, [*sampled(system, (3, 3, 2)), *sampled(system, (2, 2, 2))])
+    ballots = Ballots(quorums, simple, samples)
     if not ballots.lemmas:
         return (), ()
     orders = set(total_orders(system))
