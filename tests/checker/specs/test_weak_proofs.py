@@ -48,6 +48,11 @@ def test_only_the_weak_deadline_stops_the_clock(name, fault):
     assert stopping_fault(instance("deadlines.py", name)) is None
 
 
+def test_a_stopped_clock_is_found_if_the_timers_count_milliseconds():
+    timers = instance("deadlines.py", "GlobalClock", weak=True, ttl=30_000, period=10_000)
+    assert stopping_fault(timers).action == "partition"
+
+
 @pytest.mark.parametrize("solve_for", [[], ["ttl", "period"]])
 def test_a_report_shows_the_state_in_which_the_clock_stops(tmp_path, solve_for):
     path = only(tmp_path, "deadlines.py", "GlobalClock")
@@ -57,7 +62,7 @@ def test_a_report_shows_the_state_in_which_the_clock_stops(tmp_path, solve_for):
     assert "cut_off = {node" in warning
 
 
-@pytest.mark.parametrize("name", ["Deadlines", "CountDown", "CountUp"])
+@pytest.mark.parametrize("name", ["Deadlines", "CountDown", "CountUp", "WrittenOut"])
 @pytest.mark.parametrize(("hold", "condition"), [(10, ""), (11, WHOLE_TICKS)])
 def test_a_proof_says_if_it_needs_whole_ticks(tmp_path, name, hold, condition):
     report = q.check(only(tmp_path, "ticks.py", name), claims="exclusive", constants={"hold": hold})
@@ -67,7 +72,13 @@ def test_a_proof_says_if_it_needs_whole_ticks(tmp_path, name, hold, condition):
 
 @pytest.mark.parametrize(
     ("name", "largest"),
-    [("FixedQuorum", [7]), ("FewFaults", [91]), ("FewSeeds", [9]), ("FreeQuorum", [])],
+    [
+        ("FixedQuorum", [7]),
+        ("FewFaults", [91]),
+        ("FewSeeds", [9]),
+        ("DistinctIds", [12]),
+        ("FreeQuorum", []),
+    ],
 )
 def test_init_may_limit_the_size(name, largest):
     model = SpecScenario(instance("starts.py", name, {"Node": q.ANY})).first_order_model()

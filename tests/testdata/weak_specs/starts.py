@@ -71,3 +71,16 @@ class EndlessQuorum(FreeQuorum):
     @q.init
     def is_majority(self) -> None:
         q.require(len(Node) < 2 * self.quorum + self.slack)
+
+
+class DistinctIds(q.Spec):
+    ident: dict[Node, Annotated[int, q.Range(1, 12)]]
+
+    @q.init
+    def ids_differ(self):
+        q.require(all(node in self.ident for node in Node))
+        q.require(all(a == b or self.ident[a] != self.ident[b] for a in Node for b in Node))
+
+    @q.action
+    def swap(self, a: Node, b: Node):
+        self.ident[a], self.ident[b] = self.ident[b], self.ident[a]

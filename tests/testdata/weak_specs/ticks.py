@@ -80,3 +80,30 @@ class CountUp(q.Spec):
     @q.always
     def exclusive(self) -> bool:
         return self.takeovers <= 1 and not (self.takeovers > 0 and self.age < self.hold)
+
+
+class WrittenOut(q.Spec):
+    """One duration is a plain number."""
+
+    hold: q.Const[int] = 10
+    now: q.Clock = 0
+    heard: int = 0
+    promoted: bool = False
+
+    @q.action
+    def tick(self):
+        self.now += 1
+
+    @q.action
+    def heartbeat(self):
+        q.require(not self.promoted)
+        self.heard = self.now
+
+    @q.action
+    def promote(self):
+        q.require(self.now > self.heard + 10)
+        self.promoted = True
+
+    @q.always
+    def exclusive(self):
+        return not self.promoted or self.now >= self.heard + self.hold

@@ -4,7 +4,8 @@ from bisect import bisect_left
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property, partial
+from functools import cached_property
+from itertools import islice
 
 from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.deciding.inferred import Safety
@@ -13,6 +14,7 @@ from quorate.checker.specs.induction import LARGEST_SIZE
 from quorate.checker.specs.python_checker import PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.arithmetic.weights import length_of
+from quorate.engines.inference.atoms import conjuncts, inner
 from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.translation.agreement import Translation
@@ -25,10 +27,10 @@ from quorate.spec.interpreter import SpecError
 from quorate.spec.language import OrderedSort, Role
 from quorate.system import Refuted, Trace
 from quorate.system.first_order import terms as fo
-from quorate.system.first_order.solver import Solver, Unsatisfiable
+from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
 
 SMALL_SIZES = range(1, 7)
-_HUGE = 4096
+_HUGE, _MOST_VALUES = 4096, 64
 _SIZE = "size of "
 """In the first state of a trace, before the name of a sort."""
 
@@ -129,19 +131,34 @@ class AnySizeSpecModel(AnySizeModel):
 
     @cached_property
     def size_limits(self) -> list[str]:
-        """The sizes beyond which z3 has proved that there is no initial state, in words."""
-        system, solver = self.first_order, Solver(self.first_order.sorts, self.fixed)
+        """The sizes beyond which there is no initial state, in words."""
+        free = (sort for sort in self.first_order.sorts if sort.name in self.free)
+        limits = {s.name: self._limit(s) for s in free if self.instance.with_role(Role.INIT)}
+        return [f"len({sort}) <= {n} (init allows no more)" for sort, n in limits.items() if n]
 
-        def ends_at(sort: fo.Members, size: int) -> bool:
+    def _limit(self, sort: fo.Members) -> int | None:
+        system = self.first_order
+
+        def ends_at(size: int) -> bool:
             formulas = [system.initial, fo.less(fo.number(size), length_of(sort))]
-            return isinstance(solver.check(formulas, 1.0, attempts=1), Unsatisfiable)
+            answer = Solver(system.sorts, self.fixed).check(formulas, 1.0, attempts=1)
+            return isinstance(answer, Unsatisfiable)
 
-        free = (
-            s for s in system.sorts if s.name in self.free and self.instance.with_role(Role.INIT)
+        def has_start(size: int) -> bool:
+            solver = Solver(system.sorts, {**self.fixed, sort.name: size})
+            return isinstance(solver.check([system.initial], 2.0, attempts=4), Model)
+
+        if ends_at(_HUGE):
+            return bisect_left(range(_HUGE), True, key=ends_at)
+        # z3 cannot prove that distinct values run out, but it finds a start wherever they do not.
+        pairwise = (part.symbols for part in conjuncts(system.initial) if part.height > 1)
+        domains = {inner(s.result) for symbols in pairwise for s in symbols if sort in s.arguments}
+        finite = (
+            x for x in domains if not fo.is_infinite(x) and getattr(x, "name", "") not in self.free
         )
-        limited = (sort for sort in free if ends_at(sort, _HUGE))
-        sizes = {s.name: bisect_left(range(_HUGE), True, key=partial(ends_at, s)) for s in limited}
-        return [f"len({sort}) <= {size} (init allows no more)" for sort, size in sizes.items()]
+        counts = {len([*islice(fo.values(x, self.fixed), _MOST_VALUES + 1)]) for x in finite}
+        candidates = sorted(count for count in counts if SMALL_SIZES[1] < count <= _MOST_VALUES)
+        return next((n for n in candidates if not has_start(n + 1) and has_start(n)), None)
 
     @cached_property
     def sizes_without_start(self) -> list[tuple[str, list[int]]]:

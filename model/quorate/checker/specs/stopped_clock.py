@@ -1,6 +1,7 @@
 """Looks for a fault that stops the clock until the fault is repaired. Only the state right after
 the fault counts, because a spec may limit the length of a pause on purpose."""
 
+import math
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import redirect_stdout, suppress
@@ -22,14 +23,23 @@ _FAULT = re.compile(r"(crash|partition|isolate|disconnect|cut|pause|stall|freeze
 _REPAIR = re.compile(r"(heal|restart|recover|resume|repair|reconnect)(_|$)")
 _LOSS = re.compile(r"(^|_)(lose|lost|loss|drop)")
 _WALKS_PER_MEMBER, _SECONDS, _FEW_STATES, _MANY_STATES = 6, 3.0, 40, 400
+_LONGEST = 100
 
 
 @lru_cache(maxsize=8)
 def stopping_fault(instance: SpecInstance) -> SpecStep | None:
     """Return a step after which time was not seen to pass without a repair."""
     with suppress(InputError, SpecError, TimeoutError), redirect_stdout(None):
-        return next(_Walks(instance).stopping_faults(), None)
+        return next(_Walks(_with_short_timers(instance)).stopping_faults(), None)
     return None
+
+
+def _with_short_timers(instance: SpecInstance) -> SpecInstance:
+    """Shrink timers that count milliseconds, since a walk takes each tick."""
+    values = {a.name: a.start for a in instance.declared if a.is_constant and type(a.start) is int}
+    long = {name: ticks for name, ticks in values.items() if ticks > _LONGEST}
+    short = {name: math.ceil(ticks * _LONGEST / max(long.values())) for name, ticks in long.items()}
+    return replace(instance, constants={**instance.constants, **short}) if long else instance
 
 
 class _Walks:
@@ -56,15 +66,23 @@ class _Walks:
     def _walk(self, length: int) -> Iterator[SpecState]:
         state, random = self._python.initial_state(), self._python.random
         numbers = [1, *self._instance.numbers, *(n for n in state.values() if type(n) is int)]
-        for _ in range(length):
-            for _ in range(random.choice((0, 0, 0, 0, random.choice(numbers), max(numbers) + 1))):
-                if (later := self._after_tick(state)) is None:
-                    break
-                state = later
+        for step in range(length):
+            # The first steps often set the deadline, and later ones may remove it for good.
+            if step == length % 4:
+                yield self._after_waiting(state, max(numbers) + 1)
+            ticks = random.choice((0, 0, 0, 0, random.choice(numbers), max(numbers) + 1))
+            state = self._after_waiting(state, ticks)
             yield state
             actions = self._faults if random.random() < 1 / 8 else self._others
             steps = self._steps(random.sample(actions, len(actions)), state)
-            state = next((step.state for step in steps if step.state != state), state)
+            state = next((x.state for x in steps if x.state != state), state)
+
+    def _after_waiting(self, state: SpecState, ticks: int) -> SpecState:
+        for _ in range(ticks):
+            if (later := self._after_tick(state)) is None:
+                break
+            state = later
+        return state
 
     def _steps(self, actions: Iterable[Method], state: SpecState) -> Iterator[SpecStep]:
         if self._remaining() <= 0:

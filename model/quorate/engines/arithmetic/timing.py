@@ -1,7 +1,7 @@
 """Finds the numbers of a system that measure time, from how they meet its clock."""
 
 from collections.abc import Container, Hashable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 
 from quorate.engines.inference.atoms import conjuncts, formulas
@@ -110,6 +110,46 @@ class Timing:
                     return False
         return True
 
+    def with_finer_tick(self, factor: int) -> Timing:
+        """Multiply every duration, so that each tick stands for a fraction of the time."""
+        timers = (s for s in self.system.variables if s in self._times and s not in self.durations)
+        wide = {s: replace(s, result=fo.unbounded(s.result)) for s in timers}
+        values = {old: new(*old.parameters) for old, new in wide.items()}
+        values |= {s: fo.multiply(fo.number(factor), s()) for s in self.durations}
+
+        def finer(term: Term, is_time: bool = False, counters: Container[fo.Symbol] = ()) -> Term:
+            return fo.substituted(self._scaled(term, factor, is_time, counters), {}, values)
+
+        def finer_action(action: fo.Transition) -> fo.Transition:
+            counters = action.updates if action in self.ticks else {}
+            updates = {
+                wide.get(s, s): finer(x, s in wide, counters) for s, x in action.updates.items()
+            }
+            return replace(action, guard=finer(action.guard, False, counters), updates=updates)
+
+        system = replace(
+            self.system,
+            variables=tuple(wide.get(symbol, symbol) for symbol in self.system.variables),
+            initial=finer(self.system.initial),
+            actions=tuple(map(finer_action, self.system.actions)),
+        )
+        return replace(self, system=system, properties=tuple(map(finer, self.properties)))
+
+    def _scaled(
+        self, term: Term, factor: int, is_time: bool, counters: Container[fo.Symbol]
+    ) -> Term:
+        """Multiply the literals that measure time."""
+        if term.op is Op.LITERAL and is_time and type(term.data) is int:
+            return fo.number(factor * term.data)
+        if _is_step(term, counters):
+            return term
+        if term.op in (Op.LESS, Op.EQUAL):
+            is_time = bool(self._times & self._units(("", term.arguments), self._times))
+        elif term.op in (Op.APPLY, Op.MULTIPLY, Op.DIVIDE):
+            is_time = False
+        parts = (self._scaled(part, factor, is_time, counters) for part in term.arguments)
+        return fo.rebuilt(term, tuple(parts))
+
     def _mentions_time(self, term: Term) -> bool:
         return not self._times.isdisjoint(term.symbols)
 
@@ -201,10 +241,14 @@ def _meetings_in(place: str, roots: Iterable[Term]) -> Iterator[_Meeting]:
                     )
 
 
+def _is_step(term: Term, counters: Container[fo.Symbol]) -> bool:
+    adds_one = term.op is Op.ADD and term.arguments[1:] in ((fo.number(1),), (fo.number(-1),))
+    return adds_one and any(symbol in counters for symbol in term.arguments[0].symbols)
+
+
 def _without_counting(term: Term, counters: Container[fo.Symbol]) -> Term:
     """Leave out the 1 by which a tick counts up or down, which is not a duration."""
-    is_step = term.op is Op.ADD and term.arguments[1:] in ((fo.number(1),), (fo.number(-1),))
-    if is_step and any(symbol in counters for symbol in term.arguments[0].symbols):
+    if _is_step(term, counters):
         return term.arguments[0]
     if not is_number(term.domain) or term.op in fo.BINDERS:
         return term
