@@ -11,6 +11,8 @@ from quorate.checker.specs.files import WHOLE_TICKS, SpecScenario, specs_in
 from quorate.checker.specs.stopped_clock import stopping_fault
 from quorate.spec.instance import SpecInstance
 
+pytestmark = pytest.mark.slow
+
 SPECS = Path(__file__).parents[2] / "testdata" / "weak_specs"
 
 
