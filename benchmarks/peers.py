@@ -292,7 +292,7 @@ def ivybench(bench: Bench) -> Iterator[str]:
 
 def paxos(bench: Bench) -> Iterator[str]:
     yield _head("variant", "for any size", "CPU s", "broken twin", "CPU s")
-    for file in sorted(SPECS.glob("paxos_variants/*/*.py")):
+    for file in sorted(OWN_SPECS.glob("paxos_variants/*/*.py")):
         correct, twin = (
             bench.check_at_defaults(file, "--timeout=25", "--jobs=1", f"--const=bug={bug}")
             for bug in (False, True)

@@ -73,7 +73,9 @@ class Ballots:
             if atom.formula.symbols <= read
             if is_message(atom) or voters.isdisjoint(x.domain for x in atom.parameters)
         )
-        return self._distinct(_facts(atoms))
+        facts = self._distinct(_facts(atoms))
+        # In an abstract model, the first vote in a ballot is its proposal.
+        return facts if any(map(self._grows, facts)) else [*facts, *_facts([as_atom(vote)])]
 
     def _distinct(self, facts: Iterable[Term]) -> list[Term]:
         """The first of all facts that are true in the same samples."""

@@ -71,6 +71,7 @@ def layers_and_guesses(
         Layer(with_quorums, 2, voters, required=about_quorums),
         Layer((*local, *reports), 6, voters, relaxed),
         Layer(with_quorums, 5, voters - 1),
+        Layer(local, 3, voters + 1, relaxed),
     )
     return layers, ballots.lemmas
 
