@@ -15,17 +15,15 @@ from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.slotted_model import race_model
 from quorate.engines.arithmetic.races import RaceSearch
 from quorate.engines.arithmetic.steps import GaveUp
-from quorate.engines.inference.atoms import formulas_of
+from quorate.engines.inference.atoms import rewritten
 from quorate.errors import InputError
-from quorate.spec.debugger import SAFETY
+from quorate.spec.compiler import CompiledSpec
 from quorate.spec.instance import SpecInstance
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order.grounding import TooLarge
-from quorate.system.first_order.terms import TRUE, Invariant
+from quorate.system.first_order.terms import TRUE
 
 _SHORT_RACE, _LONG_RACE, _SECONDS = 5, 8, 4.0
-_FACTOR = 10
-"""Each strict comparison in a race gains one tick, and together they must gain less than this."""
 
 
 def with_hidden_conditions(results: Sequence[Result]) -> Iterator[Result]:
@@ -46,29 +44,21 @@ def with_hidden_conditions(results: Sequence[Result]) -> Iterator[Result]:
 @lru_cache(maxsize=64)
 def _fails_with_finer_tick(instance: SpecInstance, method: str) -> bool:
     """Whether a short race violates the property once all durations are multiplied."""
-    is_safety = any(own.name == method for own in instance.with_role(*SAFETY))
     # The conditions that were solved for a clock already allow for a finer tick.
-    if not is_safety or (instance.free and instance.clock):
+    if instance.free and instance.clock:
         return False
-    with suppress(InputError, GaveUp, TooLarge, KeyError):
+    with suppress(InputError, GaveUp, TooLarge):
         if ticks := ticks_of(instance):
             model = race_model(instance)
-            spec, claim = model.compiled, model.compiled.properties[method]
-            timing = timing_of(spec, ticks)
-            assert timing is not None
-            assert isinstance(claim, Safety)
-            finer = replace(timing, properties=(*formulas_of([claim]),)).with_finer_tick(_FACTOR)
-            if isinstance(claim, Invariant):
-                claim = replace(claim, formula=finer.properties[0])
-            else:
-                claim = replace(
-                    claim, formulas=dict(zip(claim.formulas, finer.properties, strict=True))
-                )
-            # A deep search is slow, and seldom pays unless an action waits for `now > deadline`.
-            guards = (guard.text for guard in spec.requirements if {*guard.actions} - {*ticks})
-            is_strict = any(re.search(r"[<>](?!=)", guard) for guard in guards)
-            search = RaceSearch(finer.system, {method: claim}, model.sizes, ())
-            return search.has_race(
-                TRUE, _LONG_RACE if is_strict else _SHORT_RACE, countdown(_SECONDS)
-            )
+            claim, timing = model.compiled.properties.get(method), timing_of(model.compiled, ticks)
+            if timing and isinstance(claim, Safety):
+                claims = {method: rewritten(claim, timing.finer)}
+                search = RaceSearch(timing.with_finer_tick(), claims, model.sizes, ())
+                return search.has_race(TRUE, _depth(model.compiled, ticks), countdown(_SECONDS))
     return False
+
+
+def _depth(spec: CompiledSpec, ticks: Sequence[str]) -> int:
+    """A deep search is slow, and seldom pays unless an action waits for `now > deadline`."""
+    guards = (guard.text for guard in spec.requirements if {*guard.actions} - {*ticks})
+    return _LONG_RACE if any(re.search(r"[<>](?!=)", guard) for guard in guards) else _SHORT_RACE

@@ -4,7 +4,7 @@ The stretched trace is replayed, so a wrong guess about the durations can only m
 """
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import pairwise
@@ -14,6 +14,7 @@ from quorate.engines.contract import Remaining
 from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, Debugger, states_of
+from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecState, SpecStep
 from quorate.spec.network import CAPACITY
 from quorate.system import Step
@@ -22,23 +23,32 @@ _SHORT = 2
 """The ticks of the longest timer after scaling."""
 
 
-def _durations(model: PythonModel) -> Mapping[str, int]:
+def _durations(instance: SpecInstance, above: int = _SHORT) -> Mapping[str, int]:
     """Take every integer constant for a duration, unless it is short already."""
-    constants = (a for a in model.instance.attributes if a.is_constant and a.name != CAPACITY)
-    return {a.name: a.start for a in constants if type(a.start) is int and a.start > _SHORT}
+    constants = (a for a in instance.declared if a.is_constant and a.name != CAPACITY)
+    return {a.name: a.start for a in constants if type(a.start) is int and a.start > above}
+
+
+def shortened(
+    instance: SpecInstance, longest: int, rounded: Callable[[float], int] = math.ceil
+) -> SpecInstance:
+    """Divide the long durations by one factor, so that none exceeds `longest`."""
+    durations = _durations(instance, longest)
+    short = {
+        name: max(1, rounded(ticks * longest / max(durations.values())))
+        for name, ticks in durations.items()
+    }
+    return replace(instance, constants={**instance.constants, **short}) if short else instance
 
 
 def with_short_timers(model: PythonModel) -> list[PythonModel]:
-    """Return the model with its durations divided by one factor, rounded up and then down."""
-    durations, source = _durations(model), model.source
-    if not (source.clock and durations) or source.free:
+    """Return the model with its durations shortened, rounded up and then down."""
+    source = model.source
+    if not (source.clock and _durations(source)) or source.free:
         return []
-    longest = max(durations.values())
-    scaled = {name: ticks * _SHORT / longest for name, ticks in durations.items()}
-    up = {name: math.ceil(ticks) for name, ticks in scaled.items()}
-    down = {name: max(1, math.floor(ticks)) for name, ticks in scaled.items()}
-    constants = ({**source.constants, **short} for short in ([up] if up == down else [up, down]))
-    return [replace(model, source=replace(source, constants=own)) for own in constants]
+    up, down = (shortened(source, _SHORT, rounded) for rounded in (math.ceil, math.floor))
+    shorter = [up] if up.constants == down.constants else [up, down]
+    return [replace(model, source=instance) for instance in shorter]
 
 
 def stretched(
@@ -54,7 +64,7 @@ def stretched(
     rows = zip(trace.steps, is_tick, [False, *is_tick], strict=False)
     plan = [(step, ticks) for step, ticks, follows_tick in rows if not (ticks and follows_tick)]
     python, start = Debugger(model.instance), model.run(replace(trace, steps=())).initial
-    stretcher = _Stretcher(python, clock, [*_durations(model).values()], remaining)
+    stretcher = _Stretcher(python, clock, [*_durations(model.instance).values()], remaining)
     actions = {action.name: action for action in model.instance.actions}
     for steps in stretcher.runs(plan, start, [start[clock]]):
         last_states = [start, *(step.state for step in steps[-2:])][-2:]

@@ -1,7 +1,6 @@
 """Looks for a fault that stops the clock until the fault is repaired. Only the state right after
 the fault counts, because a spec may limit the length of a pause on purpose."""
 
-import math
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import redirect_stdout, suppress
@@ -11,6 +10,7 @@ from itertools import islice
 from random import Random
 
 from quorate.checker.specs.clock_end import ticks_of
+from quorate.checker.specs.short_timers import shortened
 from quorate.errors import InputError
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import SpecError, SpecState, SpecStep, key
@@ -23,23 +23,16 @@ _FAULT = re.compile(r"(crash|partition|isolate|disconnect|cut|pause|stall|freeze
 _REPAIR = re.compile(r"(heal|restart|recover|resume|repair|reconnect)(_|$)")
 _LOSS = re.compile(r"(^|_)(lose|lost|loss|drop)")
 _WALKS_PER_MEMBER, _SECONDS, _FEW_STATES, _MANY_STATES = 6, 3.0, 40, 400
-_LONGEST = 100
+_LONGEST_TIMER = 100
+"""A walk takes each tick, so timers that count milliseconds are scaled down."""
 
 
 @lru_cache(maxsize=8)
 def stopping_fault(instance: SpecInstance) -> SpecStep | None:
     """Return a step after which time was not seen to pass without a repair."""
     with suppress(InputError, SpecError, TimeoutError), redirect_stdout(None):
-        return next(_Walks(_with_short_timers(instance)).stopping_faults(), None)
+        return next(_Walks(shortened(instance, _LONGEST_TIMER)).stopping_faults(), None)
     return None
-
-
-def _with_short_timers(instance: SpecInstance) -> SpecInstance:
-    """Shrink timers that count milliseconds, since a walk takes each tick."""
-    values = {a.name: a.start for a in instance.declared if a.is_constant and type(a.start) is int}
-    long = {name: ticks for name, ticks in values.items() if ticks > _LONGEST}
-    short = {name: math.ceil(ticks * _LONGEST / max(long.values())) for name, ticks in long.items()}
-    return replace(instance, constants={**instance.constants, **short}) if long else instance
 
 
 class _Walks:
@@ -93,25 +86,32 @@ class _Walks:
         clock, states = self._instance.clock, (s.state for s in self._steps(self._ticks, state))
         return next((after for after in states if not clock or after[clock] > state[clock]), None)
 
-    def _lets_time_pass(self, start: SpecState, healthy: SpecState, most_states: int) -> bool:
+    def _lets_time_pass(self, damaged: SpecState, healthy: SpecState, most_states: int) -> bool:
         """Whether a tick is found that needs no repair, and no fault but the loss of a message."""
         actions = [*self._others, *(fault for fault in self._faults if _LOSS.search(fault.name))]
-        states, seen = [start], {key(start)}
+        states, seen = [damaged], {key(damaged)}
         for state in islice(states, most_states):
             if self._after_tick(state) is not None:
                 return True
             for step in self._steps(actions, state):
-                # A watchdog may end a stall too, but it also changes something else.
-                changed = _differences(state, step.state)
-                damage = _differences(healthy, start)
-                is_repair = changed <= damage and changed - _differences(healthy, step.state)
-                usual = (s for s in self._steps(self._others, healthy) if s.state != healthy)
-                if is_repair and all(own.action != step.action for own in usual):
+                if self._is_repair(step, state, damaged, healthy):
                     self._repairs.add(step.action)
                 if step.action not in self._repairs and key(step.state) not in seen:
                     seen.add(key(step.state))
                     states.append(step.state)
         return False
+
+    def _is_repair(
+        self, step: SpecStep, before: SpecState, damaged: SpecState, healthy: SpecState
+    ) -> bool:
+        """Whether the step only undoes the fault, and its action is of no use without one. A
+        watchdog may end a stall too, but it also changes something else."""
+        changed = _differences(before, step.state)
+        restored = changed - _differences(healthy, step.state)
+        if not (restored and changed <= _differences(healthy, damaged)):
+            return False
+        usual = (own.action for own in self._steps(self._others, healthy) if own.state != healthy)
+        return step.action not in usual
 
 
 def _differences(first: SpecState, second: SpecState) -> set[object]:

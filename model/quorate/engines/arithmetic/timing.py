@@ -12,6 +12,8 @@ from quorate.system.first_order.terms import Op, Term
 type _Meeting = tuple[str, tuple[Term, ...]]
 """Terms that have the same unit, after the part of the system that they occur in."""
 _START, _PROPERTIES = "the initial state", "the properties"
+_FINER = 10
+"""Each strict comparison in a race gains one tick, and together they must gain less than this."""
 
 
 @dataclass(frozen=True)
@@ -110,45 +112,41 @@ class Timing:
                     return False
         return True
 
-    def with_finer_tick(self, factor: int) -> Timing:
+    def with_finer_tick(self) -> fo.FirstOrderSystem:
         """Multiply every duration, so that each tick stands for a fraction of the time."""
-        timers = (s for s in self.system.variables if s in self._times and s not in self.durations)
-        wide = {s: replace(s, result=fo.unbounded(s.result)) for s in timers}
-        values = {old: new(*old.parameters) for old, new in wide.items()}
-        values |= {s: fo.multiply(fo.number(factor), s()) for s in self.durations}
-
-        def finer(term: Term, is_time: bool = False, counters: Container[fo.Symbol] = ()) -> Term:
-            return fo.substituted(self._scaled(term, factor, is_time, counters), {}, values)
-
-        def finer_action(action: fo.Transition) -> fo.Transition:
+        actions = []
+        for action in self.system.actions:
             counters = action.updates if action in self.ticks else {}
             updates = {
-                wide.get(s, s): finer(x, s in wide, counters) for s, x in action.updates.items()
+                self._widened(symbol): self.finer(value, symbol in self._times, counters)
+                for symbol, value in action.updates.items()
             }
-            return replace(action, guard=finer(action.guard, False, counters), updates=updates)
-
-        system = replace(
+            guard = self.finer(action.guard, counters=counters)
+            actions.append(replace(action, guard=guard, updates=updates))
+        return replace(
             self.system,
-            variables=tuple(wide.get(symbol, symbol) for symbol in self.system.variables),
-            initial=finer(self.system.initial),
-            actions=tuple(map(finer_action, self.system.actions)),
+            variables=tuple(map(self._widened, self.system.variables)),
+            initial=self.finer(self.system.initial),
+            actions=tuple(actions),
         )
-        return replace(self, system=system, properties=tuple(map(finer, self.properties)))
 
-    def _scaled(
-        self, term: Term, factor: int, is_time: bool, counters: Container[fo.Symbol]
-    ) -> Term:
-        """Multiply the literals that measure time."""
-        if term.op is Op.LITERAL and is_time and type(term.data) is int:
-            return fo.number(factor * term.data)
-        if _is_step(term, counters):
-            return term
+    def finer(self, term: Term, is_time: bool = False, counters: Container[fo.Symbol] = ()) -> Term:
+        """Return the term for a finer tick. A tick still changes its `counters` by one."""
+        is_duration = is_time and term.op is Op.LITERAL and type(term.data) is int
+        if is_duration or (term.op is Op.APPLY and term.data in self.durations):
+            return fo.multiply(fo.number(_FINER), term)
         if term.op in (Op.LESS, Op.EQUAL):
             is_time = bool(self._times & self._units(("", term.arguments), self._times))
-        elif term.op in (Op.APPLY, Op.MULTIPLY, Op.DIVIDE):
+        elif term.op in (Op.APPLY, Op.MULTIPLY, Op.DIVIDE) or _is_step(term, counters):
             is_time = False
-        parts = (self._scaled(part, factor, is_time, counters) for part in term.arguments)
-        return fo.rebuilt(term, tuple(parts))
+        parts = tuple(self.finer(part, is_time, counters) for part in term.arguments)
+        return self._widened(term.data)(*parts) if term.op is Op.APPLY else fo.rebuilt(term, parts)
+
+    def _widened(self, symbol: fo.Symbol) -> fo.Symbol:
+        is_timer = symbol in self._times and symbol in self.system.variables
+        if is_timer and symbol not in self.durations:
+            return replace(symbol, result=fo.unbounded(symbol.result))
+        return symbol
 
     def _mentions_time(self, term: Term) -> bool:
         return not self._times.isdisjoint(term.symbols)

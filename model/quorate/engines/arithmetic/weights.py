@@ -12,6 +12,7 @@ from itertools import islice, pairwise, product
 
 from quorate.engines.arithmetic.races import Race, RaceSearch
 from quorate.engines.arithmetic.regions import Call, Region
+from quorate.engines.inference.atoms import rewritten
 from quorate.system import Formula
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import rows, successor, value_at
@@ -81,9 +82,7 @@ class WeightedSearch(RaceSearch):
                 return term if is_about_two else self._weighted(term)
             return fo.rebuilt(term, tuple(map(weighted, term.arguments)))
 
-        if isinstance(claim, fo.Invariant):
-            return replace(claim, formula=weighted(claim.formula))
-        return replace(claim, formulas={a: weighted(f) for a, f in claim.formulas.items()})
+        return rewritten(claim, weighted)
 
     def _with_weights(self, term: Term) -> Term:
         arguments = tuple(map(self._weighted, term.arguments))

@@ -1,7 +1,7 @@
 """What inferred lemmas can say: they are universally quantified clauses over these atoms."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from itertools import combinations, permutations, product
 from typing import NamedTuple
@@ -120,6 +120,14 @@ def formulas_of(properties: Iterable[fo.Invariant | fo.StepInvariant]) -> list[T
     for claim in properties:
         terms += [claim.formula] if isinstance(claim, fo.Invariant) else claim.formulas.values()
     return terms
+
+
+def rewritten[Claim: fo.Invariant | fo.StepInvariant](
+    claim: Claim, rewrite: Callable[[Term], Term]
+) -> Claim:
+    if isinstance(claim, fo.Invariant):
+        return replace(claim, formula=rewrite(claim.formula))
+    return replace(claim, formulas={name: rewrite(own) for name, own in claim.formulas.items()})
 
 
 def conjuncts(formula: Term) -> list[Term]:
