@@ -157,6 +157,18 @@ def test_simulation_visits_exactly_the_reachable_states_of_two_nodes():
     assert {samples.state(1 << lane) for lane in range(samples.count)} == reachable
 
 
+def test_a_run_can_raise_ballots_whose_ranges_start_at_different_numbers():
+    ranges = (fo.Numbers(0, 2), fo.Numbers(1, 2))
+    promised, ballots = ([Symbol(f"{name} {x.low}", (), x) for x in ranges] for name in "ab")
+    updates = {old: new() for old, new in zip(promised, ballots, strict=True)}
+    promise = Transition("promise", tuple(ballots), fo.TRUE, updates)
+    system = FirstOrderSystem("ballots", (), tuple(promised), fo.TRUE, (promise,))
+    instance = Instance(system, {}, 0, lambda: None)
+    start = frozenset(group[0] for group in instance.state)
+    samples = Simulator(instance, Random(0)).run([start], 256, 8, ranges)
+    assert len({samples.state(1 << lane) for lane in range(samples.count)}) == 3 * 2
+
+
 def decided(nodes, **options):
     system, claim = without_lemmas(**options)
     grounding = ground(system, {"Node": [f"n{n}" for n in range(nodes)]}, [claim.formula])

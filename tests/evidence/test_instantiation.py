@@ -87,12 +87,12 @@ def test_every_model_of_a_formula_satisfies_its_instances(formula, terms):
         assert follows or not holds
 
 
-def test_wrong_advice_does_not_hide_a_model():
-    def adviser(*_):
-        yield Unsatisfiable((), ())
-        yield Unsatisfiable((0,), (), (Instantiation(0, HAS_ANOTHER, (FIRST(),)),))
-
-    assert isinstance(Solver([NODE], {}, adviser).check([HAS_ANOTHER], 30), Model)
+@pytest.mark.parametrize(
+    "advice",
+    [Unsatisfiable((), ()), Unsatisfiable((0,), (), (Instantiation(0, HAS_ANOTHER, (FIRST(),)),))],
+)
+def test_wrong_advice_does_not_hide_a_model(advice):
+    assert isinstance(Solver([NODE], {}, lambda *_: advice).check([HAS_ANOTHER], 30), Model)
 
 
 @pytest.mark.slow
@@ -101,7 +101,7 @@ def test_instances_that_prove_a_majority_do_not_prove_a_half():
         nodes = [x for x in fo.subterms(goal) if x.op is fo.Op.APPLY and x.domain == NODE]
         named = [(formula, node) for formula in goal for node in nodes if not node.free]
         hints = (Instantiation(n, formula, (node,)) for n, (formula, node) in enumerate(named))
-        yield Unsatisfiable(tuple(range(len(goal))), (), tuple(hints))
+        return Unsatisfiable(tuple(range(len(goal))), (), tuple(hints))
 
     def check(system, claim):
         checker = AnySizeChecker(replace(system, lemmas=()), adviser=adviser)

@@ -164,9 +164,7 @@ class AnySizeProver:
                     seconds = self.remaining_seconds() / 4
                     answer = solver.check(goal.formulas, seconds, _HOUDINI_ATTEMPTS)
                     failed |= set() if isinstance(answer, Unsatisfiable) else {lemma}
-                    self._undecided += (
-                        (lemma,) if isinstance(answer, Undecided) and not answer.sizes else ()
-                    )
+                    self._undecided += (lemma,) if isinstance(answer, Undecided) else ()
             if failed.isdisjoint(lemmas):
                 return tuple(lemmas)
             lemmas = [lemma for lemma in lemmas if lemma not in failed]
@@ -182,7 +180,7 @@ class AnySizeProver:
 
     @cached_property
     def _adviser(self) -> Adviser:
-        return CoreFinder(self.model.first_order, self.model.fixed).cores
+        return CoreFinder(self.model.first_order, self.model.fixed).core
 
 
 def _distinct(lemmas: Iterable[Invariant]) -> list[Invariant]:

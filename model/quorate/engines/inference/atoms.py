@@ -161,9 +161,8 @@ class Vocabulary:
     """The atoms of a system and its properties, in `levels` that each extend the one before.
 
     The first has the variables, comparisons of their values, and the system's comparisons of sums,
-    such as majorities, said of every set in the state; also that some quorum has acted, and that
-    one still can. The second adds the quantified formulas of the system, and the third new ones.
-    Solvers decide lemmas of the lower levels more reliably.
+    such as majorities, said of every set in the state. The second adds the quantified formulas of
+    the system, and the third new ones. Solvers decide lemmas of the lower levels more reliably.
     """
 
     def __init__(self, system: FirstOrderSystem, properties: Sequence[Term]) -> None:
@@ -256,9 +255,6 @@ class Vocabulary:
         for term in self._terms:
             if term.op in (Op.EQUAL, Op.LESS) and term.height:
                 self._count_other_sets(term)
-        for action in self._system.actions:
-            for condition in _witnessed(action):
-                self._add(condition, 1)
 
     def _is_atomic(self, term: Term) -> bool:
         is_formula = isinstance(term.domain, Truth) and not term.symbols.isdisjoint(self._state)
@@ -396,31 +392,6 @@ def _over_all_integers(formula: Term) -> Term:
             renamed = fo.substituted(formula, {variable: number})
             formula = fo.and_(within(number, variable.domain), renamed)
     return formula
-
-
-def _is_of_quorum(term: Term) -> bool:
-    """Whether the term counts the members that did something, or says that all of a set did."""
-    if term.op not in (Op.SUM, Op.FORALL):
-        return False
-    body = term.arguments[1]
-    if term.op is Op.SUM:
-        return body.op is Op.IF
-    return body.op is Op.OR and len(body.arguments) == 2
-
-
-def _witnessed(action: fo.Transition) -> Iterator[Term]:
-    """What the guard says of a quorum, for some value of a parameter that the action does not
-    store: "there is a ballot in which a majority has voted"."""
-    stored = {symbol for update in action.updates.values() for symbol in update.symbols}
-    for witness in action.parameters:
-        if witness in stored or witness.arguments:
-            continue
-        about = fo.and_(*(part for part in conjuncts(action.guard) if witness in part.symbols))
-        # With more quantifiers, a lemma may hold only by induction over a finite order, which z3
-        # cannot do.
-        if about.height == 1 and any(map(_is_of_quorum, subterms([about]))):
-            bound = fo.fresh(witness.result)
-            yield fo.bind(Op.EXISTS, bound, fo.substituted(about, {}, {witness: bound}))
 
 
 def _symbols(term: Term) -> Iterable[Symbol]:

@@ -6,28 +6,27 @@ the other hypotheses first, and an instance of a hard one whenever its model vio
 formulas that it needs in the end are usually enough for every size, which z3 then has to show.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import cached_property
 from itertools import islice, product
 from typing import NamedTuple, cast
 
 from quorate.engines.aig import TRUE, dimacs
 from quorate.engines.contract import Remaining
-from quorate.engines.inference import atoms
-from quorate.engines.inference.instance import Frame, Instance, OutOfTime, TooLarge, groups, is_wide
-from quorate.engines.inference.quorums import Quorums, Shape
+from quorate.engines.inference.instance import Frame, Instance, OutOfTime, TooLarge, groups
+from quorate.engines.inference.quorums import Quorums
 from quorate.engines.inference.solver import Sat
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Evaluation, Scope
 from quorate.system.first_order.instantiation import Instantiation, instances, instantiated
-from quorate.system.first_order.solver import Lazy, Undecided, Unsatisfiable
+from quorate.system.first_order.solver import Lazy, Unsatisfiable
 from quorate.system.first_order.terms import Domain, FirstOrderSystem, Op, Scalar, Sizes, Term
 from quorate.system.first_order.translation import skolemized
 
-_SHAPES = ((4, 4, 2), (5, 5, 3))
-_REACH, _LARGEST_FIXED_SIZE = 3, 5
+_SHAPE, _REACH, _LARGEST_FIXED_SIZE = (4, 4, 2), 3, 5
 _MOST_INSTANCES, _MOST_ROWS = 60, 500
 
 type _Names = dict[Domain, dict[Scalar, Term]]
@@ -38,39 +37,29 @@ class CoreFinder:
     """Advises the proof checker about the obligations of one system."""
 
     def __init__(self, system: FirstOrderSystem, fixed: Sizes) -> None:
-        self._system, self._fixed = system, fixed
-        sums = (term for term in fo.subterms(atoms.formulas(system)) if term.op is Op.SUM)
-        self._counted = frozenset(total.arguments[0].domain for total in sums)
+        self._system, self._fixed, self._quorums = system, fixed, Quorums(system)
         self._remaining: Remaining = float
-        self._solvers: dict[Shape, _CoreSolver] = Lazy(self._solver)
 
-    def cores(
-        self, formulas: Sequence[Term], seconds: float
-    ) -> Iterator[Unsatisfiable | Undecided]:
-        """Yields guesses from larger and larger instances, if any formula is hard."""
+    def core(self, formulas: Sequence[Term], seconds: float) -> Unsatisfiable | None:
+        """Returns a guess, unless z3 needs none or the instance would be too large."""
         has_lists = any(fo.POSITIONS in symbol.arguments for symbol in self._system.variables)
         if has_lists or max(self._fixed.values(), default=0) > _LARGEST_FIXED_SIZE:
-            return  # An instance would be too large.
+            return None
         self._remaining = countdown(seconds / 2)
-        parts = (_as_hard(formula, self._counted) for formula in formulas)
-        hard = {part.hypothesis: part for part in parts if part}
-        easy = tuple(index for index, formula in enumerate(formulas) if formula not in hard)
-        with suppress(OutOfTime, TooLarge):
-            for shape in _SHAPES if hard else ():
-                core = self._solvers[shape].core(formulas, easy, [*hard.values()])
-                if core is None:
-                    return
-                yield core
-            if hard and isinstance(core, Unsatisfiable):
-                yield replace(core, core=easy)
+        parts = (_as_hard(formula, self._quorums.voters) for formula in formulas)
+        if hard := {part.hypothesis: part for part in parts if part}:
+            with suppress(OutOfTime, TooLarge):
+                return self._solver.core(formulas, hard)
+        return None
 
-    def _solver(self, shape: Shape) -> _CoreSolver:
-        sizes = {**Quorums(self._system).sizes(shape), **self._fixed}
+    @cached_property
+    def _solver(self) -> _CoreSolver:
+        sizes = {**self._quorums.sizes(_SHAPE), **self._fixed}
         return _CoreSolver(Instance(replace(self._system, actions=()), sizes, _REACH, self._spend))
 
     def _spend(self) -> None:
         if self._remaining() <= 0:
-            self._solvers.clear()
+            vars(self).pop("_solver", None)  # It may be interrupted halfway through a formula.
             raise OutOfTime
 
 
@@ -83,39 +72,23 @@ class _CoreSolver(Sat):
         tables.update(instance.now.tables)
         self._frame = Frame(instance, tables)
 
-    def core(
-        self, formulas: Sequence[Term], indices: Sequence[int], hard: Sequence[_Hard]
-    ) -> Unsatisfiable | Undecided | None:
+    def core(self, formulas: Sequence[Term], hard: Mapping[Term, _Hard]) -> Unsatisfiable | None:
         """The formulas and instances that have no model together, or None if there are none."""
-        easy = {index: self._assumption(formulas[index]) for index in indices}
+        easy = {index: self._assumption(x) for index, x in enumerate(formulas) if x not in hard}
         chosen, terms = dict[int, Instantiation](), [*fo.subterms(formulas)]
         for number in range(_MOST_INSTANCES):
             if not self._solve([*easy.values(), *chosen]):
-                needed = {dimacs(TRUE), *self._smallest_core([*chosen])}
+                needed = {dimacs(TRUE), *(self._sat.get_core() or ())}
                 core = tuple(index for index, literal in easy.items() if literal in needed)
                 return Unsatisfiable(core, (), tuple(x for n, x in chosen.items() if n in needed))
-            missing = next(self._missing(hard, chosen.values(), terms), None)
+            missing = next(self._missing([*hard.values()], chosen.values(), terms), None)
             if missing is None:
-                return self._counterexample(formulas, terms)
+                break
             instantiation = Instantiation(number, *missing)
             [instance] = instances(formulas, [instantiation])
             chosen[self._assumption(instance)] = instantiation
             terms += fo.subterms([instance])
         return None
-
-    def _counterexample(self, formulas: Sequence[Term], terms: Sequence[Term]) -> Undecided | None:
-        is_exact = not any(is_wide(term.domain) for term in terms if term.op is Op.VARIABLE)
-        if is_exact and self._solve([*map(self._assumption, formulas)]):
-            return Undecided("it fails in a small instance", self._instance.sizes)
-        return None
-
-    def _smallest_core(self, literals: Sequence[int]) -> set[int]:
-        """Drops what it can from the solver's core, trying the earlier literals first."""
-        core = set(self._sat.get_core() or ())
-        for literal in literals:
-            if literal in core and not self._solve(sorted(core - {literal})):
-                core = set(self._sat.get_core() or ())
-        return core
 
     def _missing(
         self, hard: Sequence[_Hard], chosen: Iterable[Instantiation], terms: Sequence[Term]
@@ -171,7 +144,7 @@ class _Hard(NamedTuple):
 
 
 @fo.memoized
-def _as_hard(formula: Term, counted: frozenset[Domain]) -> _Hard | None:
+def _as_hard(formula: Term, voters: frozenset[Domain]) -> _Hard | None:
     universal = [*_universal(formula, True)]
 
     def is_hard(binder: Term) -> bool:
@@ -180,8 +153,8 @@ def _as_hard(formula: Term, counted: frozenset[Domain]) -> _Hard | None:
         inner = [part for part in fo.subterms([binder]) if part not in universal]
         sums = [part for part in inner if part.op is Op.SUM]
         has_witness = any(part.op in (Op.FORALL, Op.EXISTS) for part in inner)
-        # A member of a counted sort is often found by a law of counting, and then has no name.
-        selects_witness = has_witness and (bool(sums) or bound.domain not in counted)
+        # A voter is often found by a law of counting, and then has no name.
+        selects_witness = has_witness and (bool(sums) or bound.domain not in voters)
         is_nameable = isinstance(bound.domain, fo.Members) or bound.domain == fo.Numbers()
         return is_nameable and (selects_witness or any(bound in total.free for total in sums))
 

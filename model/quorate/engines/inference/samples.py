@@ -131,7 +131,7 @@ class _Action:
 
     def possible(self, values: Values, wanted: Lanes, random: Random, barred: Set[Signal]) -> Lanes:
         """Sets the inputs, and returns the lanes of `wanted` in which the guard then holds. The
-        `barred` inputs, which are the last of their groups, stay false."""
+        `barred` inputs, which are the last of their groups, stay false if there are others."""
         everywhere = values[TRUE]
         redrawn = [everywhere] * len(self._groups)
         # Sets that are drawn evenly are hardly ever small or large.
@@ -142,7 +142,7 @@ class _Action:
             message = self._message(values, received, random) if received else {}
             for place, group in enumerate(self._groups):
                 if lanes := received if place in self._fields else redrawn[place]:
-                    kept, choices = everywhere ^ lanes, len(set(group) - barred)
+                    kept, choices = everywhere ^ lanes, len(set(group) - barred) or 1
                     if place in self._fields:
                         parts = [message.get(signal, 0) for signal in group]
                     else:
@@ -199,8 +199,8 @@ class Simulator:
     ) -> Samples:
         """Simulates `width` runs, a multiple of 8. A round tries every action.
 
-        The runs climb the members of the sorts in `ballots`, with so many rounds for each. They
-        would otherwise soon pick the highest ballot, after which little happens in the lower ones.
+        If there are `ballots`, each becomes available in turn, for so many rounds. The runs would
+        otherwise soon pick the highest ballot, after which little happens in the lower ones.
         """
         random, everywhere = self._random, (1 << width) - 1
         latches = dict.fromkeys(self._instance.latches, 0)

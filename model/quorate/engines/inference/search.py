@@ -15,7 +15,6 @@ from typing import NamedTuple
 
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import (
-    Atom,
     Cube,
     Vocabulary,
     axioms,
@@ -45,6 +44,8 @@ from quorate.system.first_order.terms import (
 ENGINE = "inference"
 
 type Goal = Cube | StepInvariant
+type _Stages = Sequence[Sequence[Callable[[], _Size]]]
+"""The instances that each proposal adds. They are built when they are first needed."""
 
 _TURN = 100
 """Counterexamples to induction in the first turn of an attempt."""
@@ -54,16 +55,15 @@ _MOST_SIMULATIONS = 12
 
 
 class _Plan(NamedTuple):
-    """What an attempt searches: kinds of lemma, and the instances that each stage adds. It starts
-    with the `guesses`, and never prunes them."""
+    """What an attempt searches. It starts with the `guesses`, and never prunes them."""
 
     layers: Sequence[Layer]
-    stages: Sequence[Iterable[_Size]]
+    stages: _Stages
     guesses: Sequence[Cube] = ()
 
 
 class _Size:
-    """An instance with its solver and its samples. The first runs climb the `ballots`, if any."""
+    """An instance with its solver and its samples. The first runs raise the `ballots` slowly."""
 
     def __init__(self, instance: Instance, ballots: Collection[Domain] = ()) -> None:
         random = Random(0)
@@ -136,26 +136,22 @@ class Inference:
                 if all(attempt.is_over for attempt in attempts.values()):
                     return
 
-    def _plain_plan(self, stages: list[list[tuple[int, ...]]], level: int, longest: int) -> _Plan:
-        return _Plan([Layer(self.atoms(level), longest)], [map(self._size, x) for x in stages])
+    def _plain_plan(self, stages: _Stages, level: int, longest: int) -> _Plan:
+        return _Plan([Layer(self._vocabulary.level(level), longest)], stages)
 
     def _layered_plan(self, fixed: Sizes, smallest: int) -> _Plan:
         """A plan for protocols like Paxos. For others, it has no stages."""
 
         def size(system: FirstOrderSystem, shape: Shape) -> _Size:
             sizes = {name: max(n, smallest) for name, n in self.quorums.sizes(shape).items()}
-            sizes |= fixed
-            reach = shape[1] - 1 if self._has_wide_numbers else 0
-            key = (system is self.system, *sizes.values(), reach)
-            if key not in self._sizes:
-                instance = Instance(system, sizes, reach, self._spend)
-                self._sizes[key] = _Size(instance, self.quorums.orders)
-            return self._sizes[key]
+            return self._size(system, {**sizes, **fixed}, shape[1] - 1, self.quorums.orders)
 
         if len(fixed) == len(self.system.sorts):
             return _Plan((), ())
-        layers, guesses = layers_and_guesses(self.quorums, self.atoms, lambda *x: size(*x).samples)
-        stages = [(size(self.system, shape) for shape in shapes) for shapes in SHAPES if layers]
+        layers, guesses = layers_and_guesses(
+            self.quorums, self._vocabulary, lambda system, shape: size(system, shape).samples
+        )
+        stages = [[partial(size, self.system, x) for x in shapes] for shapes in SHAPES if layers]
         return _Plan(layers, stages, guesses)
 
     @cached_property
@@ -164,16 +160,13 @@ class Inference:
         symbols = (*self.system.variables, *parameters)
         return any(is_wide(d) for s in symbols for d in (s.result, *s.arguments))
 
-    def _stages(self, fixed: Sizes, smallest: int) -> list[list[tuple[int, ...]]]:
-        """The sizes of the instances that each proposal adds. A clause can hold just because two
-        sorts are of one size, so each sort is the largest in some. The last number is the reach of
-        unbounded integers."""
+    def _stages(self, fixed: Sizes, smallest: int) -> _Stages:
+        """A clause can hold just because two sorts are of one size, so each sort is the largest in
+        some instances."""
 
-        def sizes(size: int, largest: str = "", more: int = 0) -> tuple[int, ...]:
-            free = {sort.name: size for sort in self.system.sorts}
-            if largest in free:
-                free[largest] += more
-            return *{**free, **fixed}.values(), max(size, 3) if self._has_wide_numbers else 0
+        def sizes(size: int, largest: str = "", more: int = 0) -> Callable[[], _Size]:
+            free = {sort.name: size + more * (sort.name == largest) for sort in self.system.sorts}
+            return partial(self._size, self.system, {**free, **fixed}, max(size, 3))
 
         names = [sort.name for sort in self.system.sorts if sort.name not in fixed]
         top = max(4, smallest + 1)
@@ -187,18 +180,14 @@ class Inference:
         stages[0] += (sizes(3, sort.name, 2) for sort in self.system.sorts if sort in counted)
         return [*stages, [sizes(top + 1)], [sizes(top + 2)]]
 
-    def atoms(self, level: int) -> tuple[Atom, ...]:
-        return self._vocabulary.level(level)
-
-    def _size(self, sizes: tuple[int, ...]) -> _Size:
-        if sizes not in self._sizes:
-            self._sizes[sizes] = _Size(self._instance(sizes))
-        return self._sizes[sizes]
-
-    def _instance(self, sizes: tuple[int, ...]) -> Instance:
-        *members, reach = sizes
-        named = dict(zip((sort.name for sort in self.system.sorts), members, strict=True))
-        return Instance(self.system, named, reach, self._spend)
+    def _size(
+        self, system: FirstOrderSystem, sizes: Sizes, reach: int, ballots: Collection[Domain] = ()
+    ) -> _Size:
+        reach = reach if self._has_wide_numbers else 0
+        key = (system is self.system, bool(ballots), reach, *sizes.values())
+        if key not in self._sizes:
+            self._sizes[key] = _Size(Instance(system, sizes, reach, self._spend), ballots)
+        return self._sizes[key]
 
     def _spend(self) -> None:
         if self._remaining_seconds() <= 0:
@@ -231,7 +220,7 @@ class _Attempt:
         self.is_over |= self.stage == len(self._plan.stages)
         if self.is_over:
             return False
-        self._sizes |= dict.fromkeys(self._plan.stages[self.stage])
+        self._sizes |= dict.fromkeys(size() for size in self._plan.stages[self.stage])
         for size in self._sizes:
             for samples in size.samples:
                 if samples not in self._samples:
@@ -325,15 +314,15 @@ class _Attempt:
         instance, quorums = size.instance, self._inference.quorums
         sorts = (sort for sort in instance.system.sorts if sort in quorums.voters)
         voters = [element for sort in sorts for element in instance.elements(sort)]
-        for atoms, longest, named, relaxed, is_focused, required in self._plan.layers:
-            ignored = size.solver.bystanders if is_focused else set()
+        for atoms, longest, named, relaxed, is_focused in self._plan.layers:
+            ignored = size.solver.irrelevant if is_focused else set()
             unnamed = 0 if named is None else max(len(voters) - named, 0)
             for hidden in map(frozenset, combinations(voters, unnamed)):
-                key = (size, atoms, hidden, required)
+                key = (size, atoms, hidden)
                 if key not in self._separators:
                     samples = partial(chain, relaxed, self._samples)
                     self._separators[key] = Separator(
-                        instance, atoms, samples, self._witnesses, hidden=hidden, required=required
+                        instance, atoms, samples, self._witnesses, hidden
                     )
                 yield self._separators[key].cube(state, longest, ignored)
 

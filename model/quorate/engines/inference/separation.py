@@ -6,7 +6,7 @@ cube must have one of those. So a shortest cube is a minimum hitting set. Only t
 refute a cube that was tried are turned into such differences.
 """
 
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import islice
 from random import Random
 
@@ -23,8 +23,8 @@ _NEAREST = 400
 
 class Separator:
     """Finds cubes that separate a state of one instance from the `samples`, which may grow. Samples
-    that refuted a cube are rare in some way, and are added to `witnesses`. No cube
-    names a `hidden` element, and each has one of the `required` atoms, if there are any."""
+    that refuted a cube are rare in some way, and are added to `witnesses`. No cube names a
+    `hidden` element."""
 
     def __init__(
         self,
@@ -32,9 +32,7 @@ class Separator:
         atoms: Sequence[Atom],
         samples: Callable[[], Iterable[Samples]],
         witnesses: list[tuple[Samples, Lanes]],
-        *,
         hidden: Set[int] = frozenset(),
-        required: Container[Atom] = (),
     ) -> None:
         self._instance, self._samples, self._witnesses = instance, samples, witnesses
         self._random = Random(0)
@@ -50,7 +48,6 @@ class Separator:
             self._atoms.append((atom, list(rows.values())))
             self._signals += [signal for signal, _ in rows]
         self._ground = [(atom, row) for atom, rows in self._atoms for row in rows]
-        self._required = sum(1 << n for n, (atom, _) in enumerate(self._ground) if atom in required)
         self._gates = instance.graph.new_gates(self._signals, set())
         self._domains = dict.fromkeys(p.domain for atom in atoms for p in atom.parameters)
         self._rows: list[int] = []
@@ -66,8 +63,6 @@ class Separator:
         evaluate(self._gates, values, 1)
         self._true = sum(values[signal] << place for place, signal in enumerate(self._signals))
         differences = sorted((row ^ self._true for row in self._rows), key=int.bit_count)
-        if self._required:
-            differences.insert(0, self._required)
         self._open, self._nodes = [differences[:_NEAREST]], _NODES
         reads = set(ignored)
         for gate, left, right in self._gates if ignored else ():

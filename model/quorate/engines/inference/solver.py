@@ -109,7 +109,7 @@ class Solver(Sat):
         return frozenset(latch for latch, new in self._transition[1].items() if self._is_true(new))
 
     @property
-    def bystanders(self) -> set[Signal]:
+    def irrelevant(self) -> set[Signal]:
         """The latches of the variables without which that step would still break the goal."""
         selectors = self._transition[0]
         [step] = (

@@ -31,7 +31,6 @@ settings and a higher limit."""
 ATTEMPTS = 12
 
 _SMALL = (2, 3, 4)
-_FEW = f"{RESERVED}member"
 _FEW_SUMS = 8
 _ADVISED_ATTEMPTS = 3
 _MOST_ROUNDS = 200
@@ -54,13 +53,10 @@ class Unsatisfiable:
 
 @dataclass(frozen=True)
 class Undecided:
-    """No answer. An adviser may have found a model with these `sizes`, which z3 has not."""
-
     reason: str
-    sizes: Sizes = frozendict()
 
 
-type Adviser = Callable[[Sequence[Term], float], Iterable[Unsatisfiable | Undecided]]
+type Adviser = Callable[[Sequence[Term], float], Unsatisfiable | None]
 """Guesses, within some seconds, the formulas and instances that a proof needs."""
 
 
@@ -226,20 +222,16 @@ class Solver:
         effort. Raises `UntranslatableError`."""
         deadline, formulas = time.process_time() + seconds, skolemized(formulas)
         sums = set(self.translation.needs(formulas)[1])
-        advised = self._as_advised(formulas, deadline)
-        if isinstance(advised, Unsatisfiable):
+        if advised := self._as_advised(formulas, deadline):
             return advised
         laws = [law for law in self._useful if sums.issuperset(self._sums_in(law))]
         small = (self._small_model(formulas, size, deadline) for size in _SMALL)
         for attempt in range(attempts):
             answer = self._attempt(formulas, laws, attempt, deadline)
-            if advised:
-                return answer if isinstance(answer, Model | Unsatisfiable) else advised
             if answer is None and not attempt and windows.is_unbounded(formulas):
                 answer = next(small)
             if answer is None and any(total.free for total in sums) and attempt + 1 < attempts:
                 answer = self._with_usual_laws(formulas, attempt, deadline)
-                answer = answer or self._among_few(formulas, laws, attempt + 1, deadline)
             if isinstance(answer, Undecided):
                 return next(filter(None, small), answer)
             if answer := answer or (next(small, None) if attempt else None):
@@ -253,61 +245,25 @@ class Solver:
         answer = self._attempt(core, [*laws], 0, time.process_time() + seconds)
         return isinstance(answer, Unsatisfiable) and set(answer.laws) <= set(laws)
 
-    def _as_advised(
-        self, formulas: Sequence[Term], deadline: float
-    ) -> Unsatisfiable | Undecided | None:
-        for advice in (
-            self._adviser(formulas, deadline - time.process_time()) if self._adviser else ()
-        ):
-            if isinstance(advice, Undecided):
-                return advice
-            needed = [formulas[index] for index in advice.core]
-            needed += instances(formulas, advice.instantiations)
-            answers = (self._with_usual_laws(needed, n, deadline) for n in range(_ADVISED_ATTEMPTS))
-            if isinstance(answer := next(filter(None, answers), None), Unsatisfiable):
-                return replace(advice, laws=answer.laws)
-        return None
+    def _as_advised(self, formulas: Sequence[Term], deadline: float) -> Unsatisfiable | None:
+        advice = self._adviser(formulas, deadline - time.process_time()) if self._adviser else None
+        if advice is None:
+            return None
+        needed = [formulas[index] for index in advice.core]
+        needed += instances(formulas, advice.instantiations)
+        answers = (self._with_usual_laws(needed, n, deadline) for n in range(_ADVISED_ATTEMPTS))
+        answer = next(filter(None, answers), None)
+        return replace(advice, laws=answer.laws) if isinstance(answer, Unsatisfiable) else None
 
     def _with_usual_laws(
         self, formulas: Sequence[Term], attempt: int, deadline: float
     ) -> Unsatisfiable | Model | None:
-        """Tries a proof with the usual counting laws, without waiting for a model: an empty set
-        counts nothing, subsets are no larger, and disjoint sets fit into all."""
+        """Tries a proof without waiting for a model that shows which laws are missing."""
         sums = self.translation.needs(formulas)[1]
         if len(sums) > _FEW_SUMS:
             return None
-        laws = list[Law]()
-        for left, right in combinations_with_replacement(sums, 2):
-            member, summand = left.arguments
-            if member.domain == right.arguments[0].domain and summand.op is Op.IF:
-                everybody = fo.bind(Op.SUM, member, summand.arguments[1])
-                if right is everybody:
-                    continue
-                shapes = [[(-1, left)]]
-                if left is not right:
-                    shapes = [[(1, left), (-1, right)], [(1, right), (-1, left)]]
-                if everybody in sums:
-                    shapes.append([(1, everybody), (-1, left), (-1, right)])
-                laws += (_law(Rule.NOT_NEGATIVE, parts) for parts in shapes)
-        answer = self._attempt(formulas, laws, attempt, deadline)
+        answer = self._attempt(formulas, [*_usual_laws(sums)], attempt, deadline)
         return None if isinstance(answer, Undecided) else answer
-
-    def _among_few(
-        self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float
-    ) -> Unsatisfiable | Model | None:
-        """Tries the formulas with only a few members in each sort. Without that bound, z3 often
-        finds no model once it has laws, and so no further laws. Laws are kept only if they help to
-        rule out such models."""
-        bound = fo.TRUE
-        for sort in filter(self.translation.is_free, self.sorts):
-            x, most = fo.fresh(sort), min(attempt + 2, _SMALL[-1])
-            few = (Symbol(f"{_FEW} {n}", (), sort)() for n in range(most))
-            bound = fo.and_(bound, fo.closed(fo.or_(*(fo.equal(x, member) for member in few))))
-        answer = self._attempt([*formulas, bound], laws, attempt | 1, deadline)
-        if not isinstance(answer, Unsatisfiable):
-            return answer if isinstance(answer, Model) else None
-        laws[:] = answer.laws
-        return None if len(formulas) in answer.core else answer
 
     def _small_model(self, formulas: Sequence[Term], size: int, deadline: float) -> Model | None:
         """Looks for a model of the given size, since z3 often fails to find one over free sorts or
@@ -384,7 +340,6 @@ class Solver:
             part
             for part in leaves(*formulas)
             if part.op is Op.APPLY and self.translation.is_free(part.domain)
-            if not part.data.name.startswith(_FEW)
         ]
         for sort in (*self.sorts, fo.Numbers()):
             over_sort = [term for term in sums if term.arguments[0].domain == sort]
@@ -427,6 +382,23 @@ class Solver:
         bound = " ".join(f"({text(x).value} {sort(x.domain)})" for x in free)
         value = text(term).value
         return self._parsed[f"(forall ((x Bool) {bound}) (= {value} {value}))"].body().arg(0)
+
+
+def _usual_laws(sums: Sequence[Term]) -> Iterator[Law]:
+    """Yields the laws that most proofs about quorums need: an empty set counts nothing, subsets are
+    no larger, and disjoint sets fit into all."""
+    for left, right in combinations_with_replacement(sums, 2):
+        member, summand = left.arguments
+        if member.domain == right.arguments[0].domain and summand.op is Op.IF:
+            everybody = fo.bind(Op.SUM, member, summand.arguments[1])
+            if right is everybody:
+                continue
+            shapes = [[(-1, left)]]
+            if left is not right:
+                shapes = [[(1, left), (-1, right)], [(1, right), (-1, left)]]
+            if everybody in sums:
+                shapes.append([(1, everybody), (-1, left), (-1, right)])
+            yield from (_law(Rule.NOT_NEGATIVE, parts) for parts in shapes)
 
 
 def _observed(
