@@ -46,6 +46,7 @@ class Ballots:
         later_vote = fo.substituted(vote, {ballot: later})
         sets = (may_vote, vote, fo.or_(vote, may_vote))
         for tests in zip(*(self._quorums.tests(voter, members) for members in sets), strict=False):
+            # A system may test that too few have voted, instead of enough.
             is_open, has_won, may_win = map(fo.not_, tests) if self._grows(tests[0]) else tests
             # Unlike a promise, a vote is cast only after the earlier ballots were closed.
             if self._occurs(is_earlier, later_vote, is_open):
@@ -62,7 +63,8 @@ class Ballots:
         voting = [action for action in actions if vote.symbols & action.updates.keys()]
         own = {symbol for action in voting for symbol in action.updates}
         read = {symbol for action in voting for symbol in action.guard.symbols}
-        read.update(*(x.updates for x in actions if (read - own) & x.updates.keys()))
+        proposing = [action for action in actions if (read - own) & action.updates.keys()]
+        read.update(*(action.updates for action in proposing))
 
         def is_message(atom: Atom) -> bool:
             return atom.formula.op is Op.APPLY and own.isdisjoint(atom.formula.symbols)

@@ -295,12 +295,9 @@ class Instance:
         read = max(reads, key=lambda read: len(read.arguments))
         fields = [inputs[field.data][()] for field in read.arguments]
         return [
-            (
-                is_sent.get(True, FALSE),
-                [field[value] for field, value in zip(fields, row, strict=True)],
-            )
+            (is_sent.get(True, FALSE), [*map(operator.getitem, fields, row)])
             for row, is_sent in self.now.tables[read.data].items()
-            if all(value in field for field, value in zip(fields, row, strict=True))
+            if all(map(operator.contains, fields, row))
         ]
 
     def _stays_inside(self, symbol: Symbol, update: Term, frame: Frame) -> Signal:

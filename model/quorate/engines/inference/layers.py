@@ -44,7 +44,7 @@ def layers_and_guesses(
     """The layers, best first, and the lemmas to start with. Both are empty if nobody votes."""
     system = quorums.system
     shapes = _GUESSING_SHAPES if quorums.voters and quorums.orders else ()
-    samples = [samples for shape in shapes for samples in sampled(system, shape)]
+    samples = [own for shape in shapes for own in sampled(system, shape)]
     if not samples:
         return (), ()
     simple = [atom for atom in vocabulary.level(1) if not atom.formula.height]
@@ -55,19 +55,20 @@ def layers_and_guesses(
     local = tuple(atom for atom in simple if not atom.cost or atom.formula.data in orders)
     counts = (atom for atom in vocabulary.level(0) if atom.formula.height == 1)
     with_quorums = (*local, *ballots.atoms, *counts)
-    relaxed = [samples for shape in _RELAXED_SHAPES for samples in sampled(quorums.relaxed, shape)]
+    relaxed = [own for shape in _RELAXED_SHAPES for own in sampled(quorums.relaxed, shape)]
+    # A local lemma names no more voters than one message does.
     voters = max(
         sum(inner(domain) in quorums.voters for domain in (*symbol.arguments, symbol.result))
         for symbol in system.variables
     )
     layers = (
-        Layer(local, 2, voters, relaxed),
-        Layer(with_quorums, 2, voters, is_focused=True),
-        Layer(local, 6, voters, relaxed, is_focused=True),
-        Layer(local, 3, voters, relaxed),
-        Layer(with_quorums, 2, voters),
-        Layer(local, 6, voters, relaxed),
-        Layer(with_quorums, 5, voters - 1),
-        Layer(local, 3, voters + 1, relaxed),
+        Layer(local, longest=2, voters=voters, relaxed=relaxed),
+        Layer(with_quorums, longest=2, voters=voters, is_focused=True),
+        Layer(local, longest=6, voters=voters, relaxed=relaxed, is_focused=True),
+        Layer(local, longest=3, voters=voters, relaxed=relaxed),
+        Layer(with_quorums, longest=2, voters=voters),
+        Layer(local, longest=6, voters=voters, relaxed=relaxed),
+        Layer(with_quorums, longest=5, voters=voters - 1),
+        Layer(local, longest=3, voters=voters + 1, relaxed=relaxed),
     )
     return layers, ballots.lemmas

@@ -216,10 +216,9 @@ class Simulator:
                 self._instance.spend()
                 random.shuffle(actions)
                 for action, frequent in actions:
-                    rarely = random.getrandbits(width) & random.getrandbits(width)
-                    wanted = (everywhere if ballots else random.getrandbits(width)) & (
-                        frequent | rarely
-                    )
+                    rarely = _quarter(width, random)
+                    active = everywhere if ballots else random.getrandbits(width)
+                    wanted = active & (frequent | rarely)
                     action.take(values, action.possible(values, wanted, random, barred), idle)
                 if not ballots or number % 4 == 0:
                     count += width
@@ -243,9 +242,7 @@ class Simulator:
         }
         ranks = {signal: rank for signal, (sort, rank) in members.items() if sort in ballots}
         for highest in sorted(set(ranks.values())) or [0]:
-            idle = {
-                x: random.getrandbits(width) & random.getrandbits(width) for x in members.values()
-            }
+            idle = {member: _quarter(width, random) for member in members.values()}
             barred = {signal for signal, rank in ranks.items() if rank > highest}
             yield barred, {signal: idle[member] for signal, member in members.items()}
 
@@ -255,6 +252,10 @@ def bits(mask: int) -> Iterator[int]:
         lowest = mask & -mask
         yield lowest
         mask ^= lowest
+
+
+def _quarter(width: int, random: Random) -> Lanes:
+    return random.getrandbits(width) & random.getrandbits(width)
 
 
 def _split(lanes: Lanes, count: int, random: Random) -> list[Lanes]:

@@ -311,20 +311,18 @@ class _Attempt:
 
     def _separating(self, size: _Size, state: State) -> Iterator[Cube | None]:
         """Tries each layer in turn, with each choice of the voters that it may name."""
-        instance, quorums = size.instance, self._inference.quorums
+        instance, quorums, separators = size.instance, self._inference.quorums, self._separators
         sorts = (sort for sort in instance.system.sorts if sort in quorums.voters)
         voters = [element for sort in sorts for element in instance.elements(sort)]
         for atoms, longest, named, relaxed, is_focused in self._plan.layers:
             ignored = size.solver.irrelevant if is_focused else set()
             unnamed = 0 if named is None else max(len(voters) - named, 0)
+            samples = partial(chain, relaxed, self._samples)
             for hidden in map(frozenset, combinations(voters, unnamed)):
                 key = (size, atoms, hidden)
-                if key not in self._separators:
-                    samples = partial(chain, relaxed, self._samples)
-                    self._separators[key] = Separator(
-                        instance, atoms, samples, self._witnesses, hidden
-                    )
-                yield self._separators[key].cube(state, longest, ignored)
+                if key not in separators:
+                    separators[key] = Separator(instance, atoms, samples, self._witnesses, hidden)
+                yield separators[key].cube(state, longest, ignored)
 
     def _explore(self) -> None:
         """Simulates on from rare states. That refutes a false lemma sooner than its steps do."""
