@@ -8,6 +8,7 @@ import pytest
 import quorate as q
 from quorate.checker.specs.constant_values import allowed_values
 from quorate.checker.specs.files import WHOLE_TICKS, SpecScenario, specs_in
+from quorate.checker.specs.size_limits import size_limit
 from quorate.checker.specs.stopped_clock import stopping_fault
 from quorate.spec.instance import SpecInstance
 
@@ -50,9 +51,13 @@ def test_only_the_weak_deadline_stops_the_clock(name, fault):
     assert stopping_fault(instance("deadlines.py", name)) is None
 
 
-def test_a_stopped_clock_is_found_if_the_timers_count_milliseconds():
-    timers = instance("deadlines.py", "GlobalClock", weak=True, ttl=30_000, period=10_000)
-    assert stopping_fault(timers).action == "partition"
+def test_a_stopped_clock_is_found_if_the_timers_count_milliseconds(tmp_path):
+    constants = {"weak": True, "ttl": 30_000, "period": 10_000}
+    path = only(tmp_path, "deadlines.py", "GlobalClock")
+    report = q.check(path, claims="one-primary", constants=constants)
+    (warning,) = warnings(report, "the clock stops after partition")
+    assert "ttl = 100" in warning
+    assert "(with shorter timers)" in warning
 
 
 @pytest.mark.parametrize("solve_for", [[], ["ttl", "period"]])
@@ -73,18 +78,20 @@ def test_a_proof_says_if_it_needs_whole_ticks(tmp_path, name, hold, condition):
 
 
 @pytest.mark.parametrize(
-    ("name", "largest"),
+    ("name", "limit"),
     [
-        ("FixedQuorum", [7]),
-        ("FewFaults", [91]),
-        ("FewSeeds", [9]),
-        ("DistinctIds", [12]),
-        ("FreeQuorum", []),
+        ("FixedQuorum", "len(Node) <= 7 (init allows no more)"),
+        ("FewFaults", "len(Node) <= 91 (init allows no more)"),
+        ("FewSeeds", "len(Node) <= 9 (init allows no more)"),
+        ("DistinctIds", "len(Node) <= 12 (no larger start was found)"),
+        ("SmallRacks", "len(Node) <= 11 (init allows no more)"),
+        ("EvenRacks", ""),
+        ("FreeQuorum", ""),
     ],
 )
-def test_init_may_limit_the_size(name, largest):
+def test_init_may_limit_the_size(name, limit):
     model = SpecScenario(instance("starts.py", name, {"Node": q.ANY})).first_order_model()
-    assert model.size_limits == [f"len(Node) <= {n} (init allows no more)" for n in largest]
+    assert size_limit(model, *model.first_order.sorts) == limit
 
 
 def test_the_verdict_gives_the_largest_size(tmp_path):

@@ -1,6 +1,6 @@
 """Elections in which `init` limits the size or a constant."""
 
-from typing import Annotated
+from typing import Annotated, Literal
 
 import quorate as q
 
@@ -71,6 +71,25 @@ class EndlessQuorum(FreeQuorum):
     @q.init
     def is_majority(self) -> None:
         q.require(len(Node) < 2 * self.quorum + self.slack)
+
+
+class SmallRacks(Election):
+    rack: dict[Node, Literal["a", "b", "c"]]
+
+    def mounted_in(self, rack: str) -> int:
+        return len({node for node in Node if self.rack[node] == rack})
+
+    @q.init
+    def fits(self) -> None:
+        q.require(len(Node) % 2 == 1 and all(node in self.rack for node in Node))
+        q.require(all(self.mounted_in(rack) <= 4 for rack in ("a", "b", "c")))
+
+
+class EvenRacks(SmallRacks):
+    @q.init
+    def fits(self) -> None:
+        q.require(all(node in self.rack for node in Node))
+        q.require(self.mounted_in("a") == self.mounted_in("b") and self.mounted_in("c") == 0)
 
 
 class DistinctIds(q.Spec):

@@ -12,6 +12,7 @@ from quorate.checker.specs.clock_end import ticks_of, timing_of
 from quorate.checker.specs.explicit_batch import method_of
 from quorate.checker.specs.files import WHOLE_TICKS, SpecScenario
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
+from quorate.checker.specs.size_limits import size_limit
 from quorate.checker.specs.slotted_model import race_model
 from quorate.engines.arithmetic.races import RaceSearch
 from quorate.engines.arithmetic.steps import GaveUp
@@ -19,6 +20,7 @@ from quorate.engines.inference.atoms import rewritten
 from quorate.errors import InputError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.instance import SpecInstance
+from quorate.spec.language import Role
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order.grounding import TooLarge
 from quorate.system.first_order.terms import TRUE
@@ -35,8 +37,10 @@ def with_hidden_conditions(results: Sequence[Result]) -> Iterator[Result]:
             instance = first.setdefault(scenario.instance.spec, scenario.instance)
             if _fails_with_finer_tick(instance, method_of(result.query)):
                 conditions.append(WHOLE_TICKS)
-            if isinstance(model := result.query.model(), AnySizeSpecModel):
-                conditions += model.size_limits
+            model = result.query.model()
+            if isinstance(model, AnySizeSpecModel) and instance.with_role(Role.INIT):
+                free = (sort for sort in model.first_order.sorts if sort.name in model.free)
+                conditions += filter(None, (size_limit(model, sort) for sort in free))
             claim = replace(claim, unconfirmed=(*claim.unconfirmed, *conditions))
         yield replace(result, query=replace(result.query, claim=claim)) if conditions else result
 

@@ -1,11 +1,9 @@
 """A spec for any size, and the small sizes that tell more about it than a proof or its failure."""
 
-from bisect import bisect_left
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
-from itertools import islice
 
 from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.deciding.inferred import Safety
@@ -13,8 +11,6 @@ from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.induction import LARGEST_SIZE
 from quorate.checker.specs.python_checker import PythonChecker
 from quorate.checker.specs.python_model import PythonModel
-from quorate.engines.arithmetic.weights import length_of
-from quorate.engines.inference.atoms import conjuncts, inner
 from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.translation.agreement import Translation
@@ -24,13 +20,11 @@ from quorate.spec.compiler.slicing import Slice
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecError
-from quorate.spec.language import OrderedSort, Role
+from quorate.spec.language import OrderedSort
 from quorate.system import Refuted, Trace
-from quorate.system.first_order import terms as fo
-from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
+from quorate.system.first_order.solver import Solver, Unsatisfiable
 
 SMALL_SIZES = range(1, 7)
-_HUGE, _MOST_VALUES = 4096, 64
 _SIZE = "size of "
 """In the first state of a trace, before the name of a sort."""
 
@@ -128,37 +122,6 @@ class AnySizeSpecModel(AnySizeModel):
 
     def explanation(self, trace: Trace, context: Context) -> Explanation:
         return self.at(sizes_of(trace)).explanation(trace, context)
-
-    @cached_property
-    def size_limits(self) -> list[str]:
-        """The sizes beyond which there is no initial state, in words."""
-        free = (sort for sort in self.first_order.sorts if sort.name in self.free)
-        limits = {s.name: self._limit(s) for s in free if self.instance.with_role(Role.INIT)}
-        return [f"len({sort}) <= {n} (init allows no more)" for sort, n in limits.items() if n]
-
-    def _limit(self, sort: fo.Members) -> int | None:
-        system = self.first_order
-
-        def ends_at(size: int) -> bool:
-            formulas = [system.initial, fo.less(fo.number(size), length_of(sort))]
-            answer = Solver(system.sorts, self.fixed).check(formulas, 1.0, attempts=1)
-            return isinstance(answer, Unsatisfiable)
-
-        def has_start(size: int) -> bool:
-            solver = Solver(system.sorts, {**self.fixed, sort.name: size})
-            return isinstance(solver.check([system.initial], 2.0, attempts=4), Model)
-
-        if ends_at(_HUGE):
-            return bisect_left(range(_HUGE), True, key=ends_at)
-        # z3 cannot prove that distinct values run out, but it finds a start wherever they do not.
-        pairwise = (part.symbols for part in conjuncts(system.initial) if part.height > 1)
-        domains = {inner(s.result) for symbols in pairwise for s in symbols if sort in s.arguments}
-        finite = (
-            x for x in domains if not fo.is_infinite(x) and getattr(x, "name", "") not in self.free
-        )
-        counts = {len([*islice(fo.values(x, self.fixed), _MOST_VALUES + 1)]) for x in finite}
-        candidates = sorted(count for count in counts if SMALL_SIZES[1] < count <= _MOST_VALUES)
-        return next((n for n in candidates if not has_start(n + 1) and has_start(n)), None)
 
     @cached_property
     def sizes_without_start(self) -> list[tuple[str, list[int]]]:

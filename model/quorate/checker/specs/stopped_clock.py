@@ -23,7 +23,7 @@ _FAULT = re.compile(r"(crash|partition|isolate|disconnect|cut|pause|stall|freeze
 _REPAIR = re.compile(r"(heal|restart|recover|resume|repair|reconnect)(_|$)")
 _LOSS = re.compile(r"(^|_)(lose|lost|loss|drop)")
 _WALKS_PER_MEMBER, _SECONDS, _FEW_STATES, _MANY_STATES = 6, 3.0, 40, 400
-_LONGEST_TIMER = 100
+LONGEST_TIMER = 100
 """A walk takes each tick, so timers that count milliseconds are scaled down."""
 
 
@@ -31,7 +31,7 @@ _LONGEST_TIMER = 100
 def stopping_fault(instance: SpecInstance) -> SpecStep | None:
     """Return a step after which time was not seen to pass without a repair."""
     with suppress(InputError, SpecError, TimeoutError), redirect_stdout(None):
-        return next(_Walks(shortened(instance, _LONGEST_TIMER)).stopping_faults(), None)
+        return next(_Walks(shortened(instance, LONGEST_TIMER)).stopping_faults(), None)
     return None
 
 

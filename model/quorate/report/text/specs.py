@@ -15,8 +15,9 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.observation import observed
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
 from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
+from quorate.checker.specs.short_timers import shortened
 from quorate.checker.specs.solved_results import free_in, is_solved, solution_remarks
-from quorate.checker.specs.stopped_clock import stopping_fault
+from quorate.checker.specs.stopped_clock import LONGEST_TIMER, stopping_fault
 from quorate.checker.specs.unreached_values import unreached_values
 from quorate.errors import Place, input_arguments
 from quorate.report.findings import Finding, Report
@@ -357,8 +358,10 @@ def _weaknesses(results: Sequence[Result]) -> Iterator[str]:
     verdicts = {result.verdict for result in results if result.is_promised}
     if "refuted" in verdicts or verdicts.isdisjoint(("proved", "proved on condition")):
         return
-    if fault := stopping_fault(scenario_of(results[0]).instance):
+    instance = scenario_of(results[0]).instance
+    if fault := stopping_fault(instance):
         state = ", ".join(assignments({(name,): value for name, value in fault.state.items()}))
+        state += "" if shortened(instance, LONGEST_TIMER) is instance else " (with shorter timers)"
         yield (
             f"the clock stops after {call(fault.action, fault.arguments)}, in the state {state}. "
             "A property may hold only because time stands still during this fault. Let the tick "

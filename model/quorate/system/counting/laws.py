@@ -10,6 +10,7 @@ import enum
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import combinations, combinations_with_replacement, product
+from math import comb
 from typing import assert_never
 
 from quorate.system.first_order import terms as fo
@@ -149,6 +150,7 @@ _SHAPES = (
     (Rule.ONE_EXCEPTION, 2, 1),
     (Rule.NOT_NEGATIVE, 2, 2),
     (Rule.NOT_NEGATIVE, 2, 3),
+    *((Rule.NOT_NEGATIVE, groups, 1) for groups in range(3, 9)),
 )
 """A rule, how many sums are added, and how many are subtracted; the simplest first."""
 
@@ -159,8 +161,8 @@ def violations(sums: Sequence[Observed]) -> Iterator[list[tuple[Rule, list[tuple
     """Yields the laws of each shape that the totals violate, each as the rule, and the sign and
     index of each sum in it. This only chooses laws, so no proof rests on it."""
     for rule, added, subtracted in _SHAPES:
-        left, right = (_combined(sums, count) for count in (added, subtracted))
-        if len(left) * len(right) <= _MOST_COMBINATIONS:
+        if comb(len(sums), added) * comb(len(sums), subtracted) <= _MOST_COMBINATIONS:
+            left, right = (_combined(sums, count) for count in (added, subtracted))
             yield [
                 (rule, [*((1, index) for index in plus), *((-1, index) for index in minus)])
                 for (plus, more), (minus, less) in product(left, right)
