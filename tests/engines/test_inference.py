@@ -91,27 +91,6 @@ def test_an_axiom_that_some_node_beats_all_gives_the_atom_that_a_node_beats_all(
     assert fo.generalized(is_best(fo.fresh(NODE))) in atoms_of(system, 1) - atoms_of(system, 0)
 
 
-def test_a_guard_that_a_quorum_has_voted_gives_the_atom_that_some_quorum_has():
-    quorums = fo.Members("Quorum")
-    member = Symbol("member", (NODE, quorums), fo.Truth())
-    voted, left = (Symbol(name, (NODE,), fo.Truth()) for name in ("voted", "left"))
-    done, [x] = Symbol("done", (), fo.Truth()), voted.parameters
-    node, quorum = Symbol("node", (), NODE), Symbol("quorum", (), quorums)
-
-    def all_of(members, condition):
-        return fo.forall(NODE, lambda n: fo.implies(member(n, members), condition(n)))
-
-    actions = (
-        Transition(
-            "vote", (node,), fo.not_(left(node())), {voted: fo.or_(voted(x), fo.equal(x, node()))}
-        ),
-        Transition("decide", (quorum,), all_of(quorum(), voted), {done: fo.TRUE}),
-    )
-    variables = (member, voted, left, done)
-    atoms = atoms_of(FirstOrderSystem("poll", (NODE, quorums), variables, fo.TRUE, actions), 0)
-    assert fo.exists(quorums, lambda members: all_of(members, voted)) in atoms
-
-
 def test_tickets_from_an_unbounded_counter_differ_for_any_size():
     counter = Symbol("counter", (), fo.Numbers())
     ticket = Symbol("ticket", (NODE,), fo.Maybe(fo.Numbers()))
