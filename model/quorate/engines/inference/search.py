@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import (
+    Atom,
     Cube,
     Vocabulary,
     axioms,
@@ -137,7 +138,7 @@ class Inference:
                     return
 
     def _plain_plan(self, stages: _Stages, level: int, longest: int) -> _Plan:
-        return _Plan([Layer(self._vocabulary.level(level), longest)], stages)
+        return _Plan([Layer(self.atoms(level), longest)], stages)
 
     def _layered_plan(self, fixed: Sizes, smallest: int) -> _Plan:
         """A plan for protocols like Paxos. For others, it has no stages."""
@@ -180,13 +181,19 @@ class Inference:
         stages[0] += (sizes(3, sort.name, 2) for sort in self.system.sorts if sort in counted)
         return [*stages, [sizes(top + 1)], [sizes(top + 2)]]
 
+    def atoms(self, level: int) -> tuple[Atom, ...]:
+        return self._vocabulary.level(level)
+
+    def _instance(self, system: FirstOrderSystem, sizes: Sizes, reach: int) -> Instance:
+        return Instance(system, sizes, reach, self._spend)
+
     def _size(
         self, system: FirstOrderSystem, sizes: Sizes, reach: int, ballots: Collection[Domain] = ()
     ) -> _Size:
         reach = reach if self._has_wide_numbers else 0
         key = (system is self.system, bool(ballots), reach, *sizes.values())
         if key not in self._sizes:
-            self._sizes[key] = _Size(Instance(system, sizes, reach, self._spend), ballots)
+            self._sizes[key] = _Size(self._instance(system, sizes, reach), ballots)
         return self._sizes[key]
 
     def _spend(self) -> None:

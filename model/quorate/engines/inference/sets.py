@@ -8,6 +8,7 @@ import math
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence, Set
 from itertools import combinations, permutations, product
+from typing import override
 
 import z3
 
@@ -149,10 +150,12 @@ class _Search(Inference):
         parts = map(self.formula, term.arguments)
         return Not(*parts) if term.op is fo.Op.NOT else Or(*parts)
 
+    @override
     def atoms(self, level: int) -> tuple[Atom, ...]:
         return self._atoms
 
-    def _instance(self, sizes: tuple[int, ...]) -> Instance:
+    @override
+    def _instance(self, system: fo.FirstOrderSystem, sizes: fo.Sizes, reach: int) -> Instance:
         return _CircuitInstance(self._circuit, self._formulas, self._spend)
 
 

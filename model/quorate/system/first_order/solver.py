@@ -31,6 +31,7 @@ settings and a higher limit."""
 ATTEMPTS = 12
 
 _SMALL = (2, 3, 4)
+_FEW = f"{RESERVED}member"
 _FEW_SUMS = 8
 _ADVISED_ATTEMPTS = 3
 _MOST_ROUNDS = 200
@@ -232,6 +233,7 @@ class Solver:
                 answer = next(small)
             if answer is None and any(total.free for total in sums) and attempt + 1 < attempts:
                 answer = self._with_usual_laws(formulas, attempt, deadline)
+                answer = answer or self._among_few(formulas, laws, attempt + 1, deadline)
             if isinstance(answer, Undecided):
                 return next(filter(None, small), answer)
             if answer := answer or (next(small, None) if attempt else None):
@@ -264,6 +266,23 @@ class Solver:
             return None
         answer = self._attempt(formulas, [*_usual_laws(sums)], attempt, deadline)
         return None if isinstance(answer, Undecided) else answer
+
+    def _among_few(
+        self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float
+    ) -> Unsatisfiable | Model | None:
+        """Tries the formulas with only a few members in each sort. Without that bound, z3 often
+        finds no model once it has laws, and so no further laws. Laws are kept only if they help to
+        rule out such models."""
+        bound = fo.TRUE
+        for sort in filter(self.translation.is_free, self.sorts):
+            x, most = fo.fresh(sort), min(attempt + 2, _SMALL[-1])
+            few = (Symbol(f"{_FEW} {n}", (), sort)() for n in range(most))
+            bound = fo.and_(bound, fo.closed(fo.or_(*(fo.equal(x, member) for member in few))))
+        answer = self._attempt([*formulas, bound], laws, attempt | 1, deadline)
+        if not isinstance(answer, Unsatisfiable):
+            return answer if isinstance(answer, Model) else None
+        laws[:] = answer.laws
+        return None if len(formulas) in answer.core else answer
 
     def _small_model(self, formulas: Sequence[Term], size: int, deadline: float) -> Model | None:
         """Looks for a model of the given size, since z3 often fails to find one over free sorts or
@@ -340,6 +359,7 @@ class Solver:
             part
             for part in leaves(*formulas)
             if part.op is Op.APPLY and self.translation.is_free(part.domain)
+            if not part.data.name.startswith(_FEW)
         ]
         for sort in (*self.sorts, fo.Numbers()):
             over_sort = [term for term in sums if term.arguments[0].domain == sort]
