@@ -54,7 +54,8 @@ def layers_and_guesses(
     orders = set(total_orders(system))
     local = tuple(atom for atom in simple if not atom.cost or atom.formula.data in orders)
     counts = (atom for atom in vocabulary.level(0) if atom.formula.height == 1)
-    with_quorums = (*local, *ballots.atoms, *counts)
+    about_votes = (atom for atom in counts if atom.formula.symbols <= quorums.counted)
+    with_quorums = (*local, *ballots.atoms, *about_votes)
     relaxed = [own for shape in _RELAXED_SHAPES for own in sampled(quorums.relaxed, shape)]
     # A local lemma names no more voters than one message does.
     voters = max(

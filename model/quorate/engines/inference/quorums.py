@@ -79,6 +79,16 @@ class Quorums:
         return is_set and replaced(test, count, fo.number(0)).symbols <= constants
 
     @cached_property
+    def counted(self) -> frozenset[fo.Symbol]:
+        """The symbols of the sets that the system counts, or tests all members of."""
+        binders = (t for t in subterms(formulas(self.system)) if t.op in (Op.SUM, Op.FORALL))
+        counted = {symbol for term in binders if term.height == 1 for symbol in term.symbols}
+        for action in self.system.actions:
+            given = {x for x in action.parameters if x.arguments and x in counted}
+            counted.update(x for x, value in action.updates.items() if value.symbols & given)
+        return frozenset(counted)
+
+    @cached_property
     def relaxed(self) -> FirstOrderSystem:
         """The system in which any set may pass for a quorum."""
         kept = (part for part in conjuncts(self.system.initial) if part not in self._intersections)
