@@ -215,7 +215,7 @@ class AnySizeChecker:
 def _settled(solver: Solver, goal: Goal, seconds: float) -> Unsatisfiable:
     answer = solver.check(goal.formulas, seconds)
     obligation = f"the obligation {goal.statement!r}"
-    if isinstance(answer, Model):
+    if isinstance(answer, Model) or (isinstance(answer, Undecided) and answer.sizes):
         sizes = ", ".join(f"{size} {name}" for name, size in answer.sizes.items())
         raise EvidenceError(f"{obligation} fails{sizes and ' for '}{sizes}")
     if isinstance(answer, Undecided):

@@ -164,7 +164,8 @@ class AnySizeProver:
                     seconds = self.remaining_seconds() / 4
                     answer = solver.check(goal.formulas, seconds, _HOUDINI_ATTEMPTS)
                     failed |= set() if isinstance(answer, Unsatisfiable) else {lemma}
-                    self._undecided += (lemma,) if isinstance(answer, Undecided) else ()
+                    if isinstance(answer, Undecided) and not answer.sizes:
+                        self._undecided += (lemma,)
             if failed.isdisjoint(lemmas):
                 return tuple(lemmas)
             lemmas = [lemma for lemma in lemmas if lemma not in failed]

@@ -15,14 +15,14 @@ from typing import NamedTuple, cast
 
 from quorate.engines.aig import TRUE, dimacs
 from quorate.engines.contract import Remaining
-from quorate.engines.inference.instance import Frame, Instance, OutOfTime, TooLarge, groups
+from quorate.engines.inference.instance import Frame, Instance, OutOfTime, TooLarge, groups, is_wide
 from quorate.engines.inference.quorums import Quorums
 from quorate.engines.inference.solver import Sat
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import Evaluation, Scope
 from quorate.system.first_order.instantiation import Instantiation, instances, instantiated
-from quorate.system.first_order.solver import Lazy, Unsatisfiable
+from quorate.system.first_order.solver import Advice, Lazy, Undecided, Unsatisfiable
 from quorate.system.first_order.terms import Domain, FirstOrderSystem, Op, Scalar, Sizes, Term
 from quorate.system.first_order.translation import skolemized
 
@@ -40,7 +40,7 @@ class CoreFinder:
         self._system, self._fixed, self._quorums = system, fixed, Quorums(system)
         self._remaining: Remaining = float
 
-    def core(self, formulas: Sequence[Term], seconds: float) -> Unsatisfiable | None:
+    def core(self, formulas: Sequence[Term], seconds: float) -> Advice:
         """Returns a guess, unless z3 needs none or the instance would be too large."""
         has_lists = any(fo.POSITIONS in symbol.arguments for symbol in self._system.variables)
         if has_lists or max(self._fixed.values(), default=0) > _LARGEST_FIXED_SIZE:
@@ -72,8 +72,8 @@ class _CoreSolver(Sat):
         tables.update(instance.now.tables)
         self._frame = Frame(instance, tables)
 
-    def core(self, formulas: Sequence[Term], hard: Mapping[Term, _Hard]) -> Unsatisfiable | None:
-        """The formulas and instances that have no model together, or None if there are none."""
+    def core(self, formulas: Sequence[Term], hard: Mapping[Term, _Hard]) -> Advice:
+        """The formulas and instances that have no model together, or the sizes of a model."""
         easy = {index: self._assumption(x) for index, x in enumerate(formulas) if x not in hard}
         chosen, terms = dict[int, Instantiation](), [*fo.subterms(formulas)]
         for number in range(_MOST_INSTANCES):
@@ -83,11 +83,17 @@ class _CoreSolver(Sat):
                 return Unsatisfiable(core, (), tuple(x for n, x in chosen.items() if n in needed))
             missing = next(self._missing([*hard.values()], chosen.values(), terms), None)
             if missing is None:
-                break
+                return self._counterexample(formulas, terms)
             instantiation = Instantiation(number, *missing)
             [instance] = instances(formulas, [instantiation])
             chosen[self._assumption(instance)] = instantiation
             terms += fo.subterms([instance])
+        return None
+
+    def _counterexample(self, formulas: Sequence[Term], terms: Sequence[Term]) -> Undecided | None:
+        is_exact = not any(is_wide(term.domain) for term in terms if term.op is Op.VARIABLE)
+        if is_exact and self._solve([*map(self._assumption, formulas)]):
+            return Undecided("it fails in a small instance", self._instance.sizes)
         return None
 
     def _missing(

@@ -54,10 +54,14 @@ class Unsatisfiable:
 
 @dataclass(frozen=True)
 class Undecided:
+    """No answer. An adviser may have found a model with these `sizes`, which z3 has not."""
+
     reason: str
+    sizes: Sizes = frozendict()
 
 
-type Adviser = Callable[[Sequence[Term], float], Unsatisfiable | None]
+type Advice = Unsatisfiable | Undecided | None
+type Adviser = Callable[[Sequence[Term], float], Advice]
 """Guesses, within some seconds, the formulas and instances that a proof needs."""
 
 
@@ -223,12 +227,15 @@ class Solver:
         effort. Raises `UntranslatableError`."""
         deadline, formulas = time.process_time() + seconds, skolemized(formulas)
         sums = set(self.translation.needs(formulas)[1])
-        if advised := self._as_advised(formulas, deadline):
+        advised = self._as_advised(formulas, deadline)
+        if isinstance(advised, Unsatisfiable):
             return advised
         laws = [law for law in self._useful if sums.issuperset(self._sums_in(law))]
         small = (self._small_model(formulas, size, deadline) for size in _SMALL)
         for attempt in range(attempts):
             answer = self._attempt(formulas, laws, attempt, deadline)
+            if advised:
+                return answer if isinstance(answer, Model | Unsatisfiable) else advised
             if answer is None and not attempt and windows.is_unbounded(formulas):
                 answer = next(small)
             if answer is None and any(total.free for total in sums) and attempt + 1 < attempts:
@@ -247,10 +254,10 @@ class Solver:
         answer = self._attempt(core, [*laws], 0, time.process_time() + seconds)
         return isinstance(answer, Unsatisfiable) and set(answer.laws) <= set(laws)
 
-    def _as_advised(self, formulas: Sequence[Term], deadline: float) -> Unsatisfiable | None:
+    def _as_advised(self, formulas: Sequence[Term], deadline: float) -> Advice:
         advice = self._adviser(formulas, deadline - time.process_time()) if self._adviser else None
-        if advice is None:
-            return None
+        if not isinstance(advice, Unsatisfiable):
+            return advice
         needed = [formulas[index] for index in advice.core]
         needed += instances(formulas, advice.instantiations)
         answers = (self._with_usual_laws(needed, n, deadline) for n in range(_ADVISED_ATTEMPTS))
