@@ -83,15 +83,22 @@ def test_a_proof_says_if_it_needs_whole_ticks(tmp_path, name, hold, condition):
         ("FixedQuorum", "len(Node) <= 7 (init allows no more)"),
         ("FewFaults", "len(Node) <= 91 (init allows no more)"),
         ("FewSeeds", "len(Node) <= 9 (init allows no more)"),
-        ("DistinctIds", "len(Node) <= 12 (no larger start was found)"),
+        ("DistinctIds", "len(Node) <= 12 (init allows no more)"),
+        ("CountedIds", "len(Node) <= 12 (init allows no more)"),
+        ("ManyIds", "len(Node) <= 100 (init allows no more)"),
+        ("SomeIds", ""),
+        ("ManyRacks", "len(Node) <= 24 (init allows no more)"),
+        ("NamedRacks", "len(Node) <= 24 (init allows no more)"),
         ("SmallRacks", "len(Node) <= 11 (init allows no more)"),
         ("EvenRacks", ""),
         ("FreeQuorum", ""),
     ],
 )
 def test_init_may_limit_the_size(name, limit):
-    model = SpecScenario(instance("starts.py", name, {"Node": q.ANY})).first_order_model()
-    assert size_limit(model, *model.first_order.sorts) == limit
+    sizes = {"Node": q.ANY, "Rack": 12} if name == "NamedRacks" else {"Node": q.ANY}
+    model = SpecScenario(instance("starts.py", name, sizes)).first_order_model()
+    [nodes] = (sort for sort in model.first_order.sorts if sort.name == "Node")
+    assert size_limit(model, nodes) == limit
 
 
 def test_the_verdict_gives_the_largest_size(tmp_path):
@@ -126,5 +133,6 @@ def test_a_value_that_no_state_has_gets_a_warning():
         "InDict: decided never has the value 'committed' for 2 Node.",
         "InMessage: sent never has the value 'committed' for 2 Node.",
         "PlainPython: log never has the value Phase.committed for 2 Node.",
+        "SharedAlias: decision never has the value 'committed' for 2 Node.",
     ]
     assert warnings(q.check(SPECS / "values.py"), "the value") == []

@@ -9,6 +9,10 @@ class Node(q.Sort):
     sizes = (4, q.ANY)
 
 
+class Rack(q.Sort):
+    sizes = (12,)
+
+
 class Election(q.Spec):
     voted: dict[Node, Node] = {}
     leaders: set[Node] = set()
@@ -103,3 +107,39 @@ class DistinctIds(q.Spec):
     @q.action
     def swap(self, a: Node, b: Node):
         self.ident[a], self.ident[b] = self.ident[b], self.ident[a]
+
+
+class ManyIds(DistinctIds):
+    ident: dict[Node, Annotated[int, q.Range(1, 100)]]
+
+
+class CountedIds(DistinctIds):
+    @q.init
+    def ids_differ(self):
+        q.require(all(node in self.ident for node in Node))
+        q.require(len(set(self.ident.values())) == len(Node))
+
+
+class SomeIds(DistinctIds):
+    @q.init
+    def ids_differ(self):
+        ids = self.ident
+        q.require(all(a == b or ids[a] != ids[b] for a in ids for b in ids))
+
+
+class ManyRacks(Election):
+    rack: dict[Node, Annotated[int, q.Range(1, 12)]]
+
+    @q.init
+    def fits(self) -> None:
+        q.require(all(node in self.rack for node in Node))
+        q.require(all(sum(self.rack[n] == rack for n in Node) <= 2 for rack in range(1, 13)))
+
+
+class NamedRacks(Election):
+    rack: dict[Node, Rack]
+
+    @q.init
+    def fits(self) -> None:
+        q.require(all(node in self.rack for node in Node))
+        q.require(all(sum(self.rack[n] == rack for n in Node) <= 2 for rack in Rack))

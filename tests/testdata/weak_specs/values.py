@@ -95,3 +95,27 @@ class PlainPython(Voting):
     @q.always
     def agreed(self) -> bool:
         return all(phase is Phase.aborted or "2" in text for text, phase in self.log)
+
+
+class SharedAlias(Voting):
+    """The wishes have both values, and `last_wish` is compared only with the one that it has."""
+
+    wishes: dict[Node, Outcome] = {}
+    last_wish: Outcome | None = None
+    decision: Outcome | None = None
+
+    @q.action
+    def wish(self, n: Node, outcome: Outcome) -> None:
+        self.wishes[n] = outcome
+        self.last_wish = "aborted" if outcome == "aborted" else None
+
+    @q.action
+    def decide(self) -> None:
+        self.decision = self.outcome()
+
+    @q.always
+    def agreed(self) -> bool:
+        decision = self.decision
+        is_wished = any(wish == "committed" for wish in self.wishes.values())
+        is_safe = decision != "committed" or q.majority(self.votes)
+        return is_safe and (self.last_wish != "aborted" or is_wished or len(self.wishes) > 0)

@@ -17,6 +17,7 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_model import PythonModel
 from quorate.errors import InputError
 from quorate.spec import types
+from quorate.spec.comparisons import compared_with
 from quorate.spec.compiler import Reachable
 from quorate.spec.debugger import states_of
 from quorate.spec.free_constants import method_from
@@ -42,18 +43,32 @@ def unreached_values(results: Sequence[Result]) -> Iterator[tuple[str, Any, Resu
     states = [state for trace in traces for state in states_of(model.run(trace))]
     for kind in kinds if states else ():
         holders = [a.name for a in attributes if kind in types.parts(a.type)]
-        seen = [*types.within([state[name] for state in states for name in holders])]
-        for value in (value for value in kind.values if value not in seen):
-            if result := _failed_search(scenario.instance, kind, value):
-                yield holders[0], value, result
+        for value in kind.values:
+            for names in _expected_in(scenario.instance.spec, holders, value):
+                if value in types.within([state[name] for state in states for name in names]):
+                    continue
+                if result := _failed_search(scenario.instance, names, kind, value):
+                    yield names[0], value, result
+
+
+def _expected_in(spec: type, holders: Sequence[str], value: Any) -> list[tuple[str, ...]]:
+    """Return groups of attributes, in each of which one should have the value.
+
+    An alias may serve attributes that need only some of its values. So an attribute must have the
+    value itself only if the spec compares it with that value."""
+    if len(holders) == 1:
+        return [tuple(holders)]
+    compared = [names.intersection(holders) for names in compared_with(spec, value)]
+    return [(name,) for name in holders if {name} in compared] or [tuple(holders)]
 
 
 @lru_cache(maxsize=64)
-def _failed_search(instance: SpecInstance, kind: types.EnumType, value: Any) -> Result | None:
-    """Decide a generated `sometimes` method. An alias may serve attributes that need only some of
-    its values, so one attribute with the value is enough."""
+def _failed_search(
+    instance: SpecInstance, names: tuple[str, ...], kind: types.EnumType, value: Any
+) -> Result | None:
+    """Decide a generated `sometimes` method, which says that one of the `names` has the value."""
     scope = {"VALUE": value}
-    attributes = (a for a in instance.declared if not a.is_constant)
+    attributes = (a for a in instance.declared if a.name in names)
     test = " or ".join(t for a in attributes for t in _tests(f"self.{a.name}", a.type, kind, scope))
     method = sometimes(method_from(_METHOD, f"return {test}", scope))
     spec = type(instance.spec.__name__, (instance.spec,), {_METHOD: method})
