@@ -7,7 +7,7 @@ import pytest
 
 import quorate as q
 from quorate.checker.specs.constant_values import allowed_values
-from quorate.checker.specs.files import WHOLE_TICKS, SpecScenario, specs_in
+from quorate.checker.specs.files import WHOLE_TICKS, SpecScenario
 from quorate.checker.specs.size_limits import size_limit
 from quorate.checker.specs.stopped_clock import stopping_fault
 from quorate.spec.instance import SpecInstance
@@ -25,7 +25,8 @@ def instance(file, name, sizes=None, **constants):
 def only(tmp_path, file, name):
     """Copy a file, and delete all its specs but one at its end."""
     module = import_module(f"tests.testdata.weak_specs.{Path(file).stem}")
-    others = [spec.__name__ for spec in specs_in(vars(module)) if spec.__name__ != name]
+    classes = {key: value for key, value in vars(module).items() if isinstance(value, type)}
+    others = [key for key, value in classes.items() if issubclass(value, q.Spec) and key != name]
     text = (SPECS / file).read_text(encoding="utf-8")
     (path := tmp_path / file).write_text(f"{text}del {', '.join(others)}\n", encoding="utf-8")
     return path
