@@ -1,7 +1,7 @@
 """Cluster files of any size, for measuring."""
 
 import json
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from itertools import cycle
 from pathlib import Path
 from random import Random
@@ -102,29 +102,31 @@ def nodes_file(folder: Path, nodes: int, version: str | None, *, sites: bool = F
     return _written(path, _cluster(nodes, version, sites=sites))
 
 
-def listener_file(folder: Path) -> Path:
-    """Writes the file of an availability group on three nodes in two sites, with a subnet each.
-    It fails over automatically only within the first site."""
-    lines = ['version = "2022"', 'sites = ["X", "Y"]']
-    lines += ['quorum.mode = "node-and-cloud-majority"', 'witness.name = "W"']
-    subnets = {"X": "10.0.1.0/24", "Y": "10.0.2.0/24"}
-    for name, site in zip("ABC", "XXY", strict=True):
-        lines += ["[[nodes]]", f'name = "{name}"', f'site = "{site}"']
-        lines.append(f'subnets = ["{subnets[site]}"]')
-    lines += ["[[groups]]", 'name = "G"', 'preferred_owners = ["A", "B"]']
-    lines.append('automatic_failover_set = ["A", "B"]')
-    for site, subnet in subnets.items():
-        lines += [*_resource(f"address {site}", "ip-address"), f'subnet = "{subnet}"']
-    lines += [*_resource("listener", "network-name"), 'depends_on = "[address X] or [address Y]"']
-    lines += _resource("databases", "SQL Server Availability Group", "listener")
-    return _written(folder / "listener.toml", lines)
+def machines_file(folder: Path, machines: int, random: Random) -> Path:
+    """Write a Hyper-V cluster of four nodes, whose virtual machines have random settings."""
+    lines = ['volumes = ["V0", "V1", "V2", "V3"]', *_cluster(4, "2022")]
+    for number in range(machines):
+        owners = random.sample(["N1", "N2", "N3", "N4"], random.randrange(3))
+        lines += [
+            "[[groups]]",
+            f'name = "VM{number}"',
+            'migration = "live"',
+            f"preferred_owners = {json.dumps(owners)}",
+            f"failover_threshold = {random.randrange(3, 7)}",
+            *_resource(f"configuration {number}", "Virtual Machine Configuration"),
+            *_resource(f"machine {number}", "Virtual Machine", f"configuration {number}"),
+            f'writes_to = ["V{random.randrange(4)}"]',
+        ]
+    return _written(folder / "machines.toml", lines)
 
 
-def different_groups_file(folder: Path, nodes: int, sizes: Sequence[int]) -> Path:
-    """Writes the file of a cluster with a group of each size, on Windows Server 2022. Owners,
-    thresholds and dependencies are random, but the same in each run. In the first group, the
-    service that writes to the disk does not depend on it, so two claims are refuted."""
-    random, lines = Random(0), [*_cluster(nodes, "2022")]
+def services_file(folder: Path, groups: int, random: Random) -> Path:
+    """Write a cluster of four nodes, whose groups have random owners, thresholds and dependencies.
+
+    In the first group, the service that writes to the disk does not depend on it, so check fails.
+    """
+    nodes, lines = 4, [*_cluster(4, "2022")]
+    sizes = [random.randrange(4, 7) for _ in range(groups)]
     for number, size in enumerate(sizes, start=1):
         owners = random.sample(range(1, nodes + 1), random.randrange(3))
         lines += [
@@ -134,7 +136,7 @@ def different_groups_file(folder: Path, nodes: int, sizes: Sequence[int]) -> Pat
             f"failover_threshold = {random.randrange(3, 7)}",
             *_service_tree(f"G{number}", size, random, needs_disk=number > 1),
         ]
-    return _written(folder / f"groups-{nodes}-{len(sizes)}-{max(sizes)}.toml", lines)
+    return _written(folder / "services.toml", lines)
 
 
 def _service_tree(group: str, size: int, random: Random, *, needs_disk: bool) -> Iterator[str]:

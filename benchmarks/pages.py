@@ -18,7 +18,7 @@ from playwright.sync_api import Browser, sync_playwright
 
 from benchmarks.clusters import share_file
 from benchmarks.proxmox import proxmox_folder
-from benchmarks.run import PAGE, ROOT, machine, replaced, timed
+from benchmarks.timing import machine, quorate, timed, write_figures
 
 MOST_MEGABYTES, MOST_SECONDS, MOST_TASK_MILLISECONDS = 3.0, 2.0, 50
 BROWSERS = ("chromium", "chromium-browser", "chromium-headless-shell", "google-chrome")
@@ -73,7 +73,7 @@ def table(folder: Path, browser: Browser) -> tuple[str, bool]:
     for about, cluster in clusters.items():
         print(f"Reviewing: {about}", file=sys.stderr)
         output = folder / f"{cluster.stem}-review"
-        cost = timed(["review", cluster, "-o", output], {"PYTHONPATH": str(ROOT / "model")})
+        cost = timed(quorate("review", cluster, "-o", output))
         [page] = output.glob("*.html")
         megabytes = page.stat().st_size / 1e6
         seconds = median(seconds_to_open(browser, page) for _ in range(3))
@@ -99,7 +99,7 @@ def main() -> None:
         text, within_limits = table(folder, playwright.chromium.launch(executable_path=program))
     print(text, end="")
     if options.write:
-        PAGE.write_text(replaced(PAGE.read_text(encoding="utf-8"), "pages", text), encoding="utf-8")
+        write_figures("pages", text)
     if not within_limits:
         sys.exit("A page is too large, opens too slowly or does not scroll smoothly.")
 

@@ -16,7 +16,7 @@ from pathlib import Path
 import psutil
 
 from benchmarks.peer_jobs import PROVED, REFUTED, UNDECIDED
-from benchmarks.run import ROOT
+from benchmarks.timing import ROOT
 from quorate.engines import abc
 
 _START_SECONDS = 3.0

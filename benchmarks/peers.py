@@ -35,8 +35,8 @@ from benchmarks.protocols import (
     compiled_examples,
     without_variant,
 )
-from benchmarks.run import PAGE, ROOT, replaced
 from benchmarks.simulators import in_quint, in_quorate, in_tlc
+from benchmarks.timing import PAGE, ROOT, replaced
 from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.claim import Expectation
 from quorate.engines import abc

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from benchmarks.run import ROOT
+from benchmarks.timing import ROOT
 from quorate.analysis.specs.spec_input import instance_of
 from quorate.checker.claim_files import load_specs
 from quorate.checker.specs.files import SpecScenario

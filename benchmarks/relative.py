@@ -1,80 +1,92 @@
-"""Compares the CPU time and peak memory of everyday commands with those of another checkout.
+"""Measures how costs scale, and compares them with those of another checkout.
 
-    python -m benchmarks.relative CHECKOUT [--only TEXT] [--runs N]
+    python -m benchmarks.relative CHECKOUT [--only TEXT] [--seed N] [--write]
 
-Both versions run in this Python and take turns, so that a change in load affects them alike.
+The two sides of each ratio take turns, so that a change in the machine's speed affects them alike.
 """
 
 import argparse
 import compileall
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
-from statistics import median
+from random import Random
+from statistics import geometric_mean
 
-from benchmarks.protocols import CLASSICS, OWN_SPECS, PROTOCOLS
-from benchmarks.run import (
-    ROOT,
-    Benchmark,
-    Cost,
-    benchmarks,
-    gate_commands,
-    machine,
-    measured,
-    repository_commands,
-)
+from benchmarks.clusters import machines_file, share_file
+from benchmarks.repositories import with_project
+from benchmarks.timing import ROOT, Arguments, machine, quorate, timed, write_figures
+from benchmarks.workloads import CLUSTERS, shipping_files
 
 
-def row(benchmark: Benchmark, folder: Path, other: Path, runs: int) -> str:
-    pairs = [[measured(benchmark, folder, 1, root) for root in (other, ROOT)] for _ in range(runs)]
-    before, after = (
-        Cost(*map(median, zip(*costs, strict=True))) for costs in zip(*pairs, strict=True)
+def _cpu_ratio(measured: Arguments, baseline: Arguments) -> float:
+    return timed(measured).cpu / timed(baseline).cpu
+
+
+def _on_examples(command: str, other: Path, output: Path) -> float:
+    """The other checkout's examples are the ones that both versions can read."""
+    ratios = []
+    for path in sorted(other.glob("model/quorate/families/*/examples/[!_]*")):
+        costs = []
+        for side, checkout in enumerate((ROOT, other)):
+            more = {"compare": [path], "review": ["-o", output / f"{path.name} {side}"]}
+            costs.append(timed(quorate(command, path, *more.get(command, [])), checkout).cpu)
+        print(f"{command} {path.stem}: {costs[0]:.1f} / {costs[1]:.1f}", flush=True)
+        ratios.append(costs[0] / costs[1])
+    return geometric_mean(ratios)
+
+
+def _review_memory(folder: Path, other: Path) -> float:
+    file = share_file(folder, 64, "2022")
+    own, theirs = (
+        timed(quorate("review", file, "-o", folder / f"large {side}"), checkout).megabytes
+        for side, checkout in enumerate((ROOT, other))
     )
-    cpu = f"{after.cpu:.1f} / {before.cpu:.1f} | {after.cpu / before.cpu:.2f}"
-    memory = f"{after.megabytes:.0f} / {before.megabytes:.0f}"
-    return f"{benchmark.label} {cpu} | {memory} | {after.megabytes / before.megabytes:.2f} |\n"
+    return own / theirs
 
 
-def searches(folder: Path) -> Iterator[Benchmark]:
-    """The specs whose search spends most of its time outside the cache."""
-    specs = {spec.file.stem: spec.arguments(folder) for spec in (*PROTOCOLS, *CLASSICS)}
-    specs["redo_log"] = [str(OWN_SPECS / "redo_log.py")]
-    for name in ("crdt", "redo_log", "dijkstra_ring", "go_back_n", "raft_log"):
-        yield Benchmark("check", f"search: {name}", ["check", *specs[name]])
-
-
-def table(folder: Path, other: Path, only: str, runs: int) -> Iterator[str]:
-    """The lines of the table. Each pair of figures is this checkout / the other one."""
-    yield machine(runs)
-    yield "| command | input | CPU s | CPU ratio | peak MB | memory ratio |\n"
-    yield "| --- | --- | ---: | ---: | ---: | ---: |\n"
-    hardest = (row for row in benchmarks(folder) if row.about == "Sentinel, 7 hosts")
-    # The other checkout's examples are the ones that both versions can read.
-    examples = sorted((other / "model/quorate/families/windows/examples").resolve().glob("*.toml"))
-    checks = (Benchmark("check", f"Windows: {path.stem}", ["check", path]) for path in examples)
-    protocols = sorted((other / "proofs/specs").resolve().glob("*.py"))
-    specs = (Benchmark("check", f"example spec: {p.stem}", ["check", p]) for p in protocols)
-    commands = *gate_commands(folder), *repository_commands(folder)
-    for benchmark in (*commands, *hardest, *checks, *specs, *searches(folder)):
-        if only in benchmark.label:
-            yield row(benchmark, folder, other, runs)
+def ratios(folder: Path, other: Path, seed: int) -> Iterator[tuple[str, Callable[[], float]]]:
+    """Write the inputs into the folder, and yield each row with the function that measures it."""
+    before, after = replace(CLUSTERS["Windows"], write=machines_file).revisions(folder, 40, seed)
+    yield (
+        "`compare` after one of 40 virtual machines has changed, to `check -v`",
+        partial(_cpu_ratio, quorate("compare", before, after), quorate("check", "-v", before)),
+    )
+    many, few = (quorate("check", with_project(folder / f"{n} clusters", n)) for n in (30, 3))
+    yield "`check` of 30 clusters that differ only in names, to 3", partial(_cpu_ratio, many, few)
+    log = shipping_files(folder, 10_000, Random(seed)) / "log.jsonl"
+    replays = (quorate("replay", folder / f"with_{kind}.py", log) for kind in ("list", "counter"))
+    yield "`replay` of 10,000 steps with a list, to a counter", partial(_cpu_ratio, *replays)
+    for command in ("check", "compare", "review"):
+        row = f"`{command}` of the example clusters, to the other checkout (geometric mean)"
+        yield row, partial(_on_examples, command, other, folder)
+    row = "Peak memory of `review` of 64 Windows nodes, to the other checkout"
+    yield row, partial(_review_memory, folder, other)
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description="Compare quorate with another checkout.")
+    parser = argparse.ArgumentParser(description="Measure ratios of quorate's costs.")
     parser.add_argument("checkout", type=Path)
     parser.add_argument("--only", default="", metavar="TEXT", help="rows that contain this text")
-    parser.add_argument("--runs", type=int, default=1, help="of which medians are taken")
+    parser.add_argument("--seed", type=int, default=0, help="for the generated inputs")
+    parser.add_argument("--write", action="store_true", help="into benchmarks/README.md")
     options = parser.parse_args()
     if not (options.checkout / "model" / "quorate").is_dir():
         parser.error(f"{options.checkout} is not a checkout of quorate")
-    if options.runs < 1:
-        parser.error("--runs must be at least 1")
+    if options.write and options.only:
+        parser.error("--write replaces the whole table; leave out --only")
     for root in (options.checkout, ROOT):
         compileall.compile_dir(root / "model", quiet=1)
+    text = "| work | ratio |\n| --- | ---: |\n"
     with tempfile.TemporaryDirectory() as folder:
-        for line in table(Path(folder), options.checkout, options.only, options.runs):
-            print(line, end="", flush=True)
+        for row, measure in ratios(Path(folder), options.checkout.resolve(), options.seed):
+            if options.only in row:
+                print(line := f"| {row} | {measure():.2f} |", flush=True)
+                text += f"{line}\n"
+    if options.write:
+        write_figures("ratios", f"{text}\nSeed {options.seed}, {machine(1)}")
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import gc
 import os
 
 import quorate
-from benchmarks.run import ROOT
+from benchmarks.timing import ROOT
 from quorate.checker.layout import Mappable
 from quorate.report.html.survey import survey
 

@@ -6,7 +6,7 @@ import pytest
 
 from benchmarks import peers
 from benchmarks.peer_runs import Bench, Run
-from benchmarks.run import PAGE, replaced
+from benchmarks.timing import PAGE, replaced
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="benchmarks need Linux or macOS")
 

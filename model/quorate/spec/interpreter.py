@@ -9,7 +9,7 @@ import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from quorate.errors import Ended, FatalInputError, InputError, QuorateError
@@ -27,10 +27,12 @@ from quorate.spec.types import (
     TupleType,
     Type,
     UnionType,
+    added_to,
     changeable_in,
     copied,
     exact,
     has_type,
+    is_flat,
     values_of,
     within,
 )
@@ -266,13 +268,14 @@ class Interpreter:
                 run(spec)
         except Disabled:
             return None
-        self._check_types(method, vars(spec))
+        self._check_types(method, vars(spec), state)
         return {name: vars(spec)[name] for name in state}
 
-    def _check_types(self, method: Method, state: SpecState) -> None:
+    def _check_types(self, method: Method, state: SpecState, before: SpecState) -> None:
         for attribute in self.instance.attributes:
             value = state[attribute.name]
-            if not has_type(value, attribute.type, self.members):
+            new = added_to(before[attribute.name], value) if attribute.name in self._flat else value
+            if not has_type(new, attribute.type, self.members):
                 raise SpecError(
                     method.name, f"sets {attribute.name} to {value!r}, which is outside its type"
                 )
@@ -317,8 +320,16 @@ class Interpreter:
 
     def _object(self, state: SpecState) -> Any:
         spec = object.__new__(self.instance.spec)
-        vars(spec).update(zip(state, map(copied, state.values()), strict=True))
+        for name, value in state.items():
+            is_shallow = name in self._flat and type(value) in (list, set, dict)
+            vars(spec)[name] = value.copy() if is_shallow else copied(value)
         return spec
+
+    @cached_property
+    def _flat(self) -> set[str]:
+        """The attributes that a step need not walk through, however long they grow."""
+        attributes = self.instance.attributes
+        return {a.name for a in attributes if is_flat(a.type)}
 
     @contextlib.contextmanager
     def _running(self, what: str) -> Iterator[None]:

@@ -405,6 +405,7 @@ def _has_other_type(value: Any, type_: OtherType, members: Members) -> bool:
     return all(has_type(*pair, members) for pair in pairs)
 
 
+_LONG = 32
 _SCALARS = {bool, int, str, frozenset, types.NoneType}
 
 
@@ -420,6 +421,29 @@ def copied(value: Any) -> Any:
     if cls is list:
         return [*map(copied, value)]
     return value if _is_fixed(value) else copy.deepcopy(value)
+
+
+def is_flat(type_: Type) -> bool:
+    """Whether it is a list, set or dict of any length, in which no item can be changed."""
+    whole, *inner = parts(type_)
+    containers = ListType | SetType | DictType
+    changeable = (p for p in inner if isinstance(p, containers | OtherType))
+    is_fixed = all(p.frozen if isinstance(p, SetType) else is_text(p) for p in changeable)
+    return isinstance(whole, containers) and getattr(whole, "longest", None) is None and is_fixed
+
+
+def added_to(before: Any, value: Any) -> Any:
+    """Return what a long and flat container has gained. Return any other value whole."""
+    cls = type(value)
+    if cls is not type(before) or cls not in (list, set, dict) or len(value) < _LONG:
+        return value
+    if cls is list:
+        return value[len(before) :] if value[: len(before)] == before else value
+    if cls is set:
+        return value - before
+    return {
+        key: item for key, item in value.items() if key not in before or before[key] is not item
+    }
 
 
 def _is_fixed(value: Any) -> bool:

@@ -4,7 +4,7 @@ What a line leaves out is searched for, so there is a set of possible states aft
 """
 
 import itertools
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Literal
@@ -168,9 +168,12 @@ class _Search:
                 "checked; use q.Range, or loop over the state inside the property."
             )
 
-    def _distinct(self, readings: Iterable[_Reading]) -> list[_Reading]:
+    def _distinct(self, readings: Iterator[_Reading]) -> list[_Reading]:
+        first = [*itertools.islice(readings, 2)]
+        if len(first) < 2:
+            return first  # A key would cost as much as the state is large.
         distinct: dict[Any, _Reading] = {}
-        for reading in readings:
+        for reading in itertools.chain(first, readings):
             distinct.setdefault((key(reading.step.state), bool(reading.violating)), reading)
             if len(distinct) > MOST_STATES:
                 raise _TooMany(f"more than {MOST_STATES:,} states are possible here")

@@ -118,7 +118,7 @@ def _gaps(
 class _Untyped(Interpreter):
     """An interpreter that ignores types, because a range often ends just beyond a constraint."""
 
-    def _check_types(self, method: Method, state: SpecState) -> None:
+    def _check_types(self, method: Method, state: SpecState, before: SpecState) -> None:
         pass
 
 

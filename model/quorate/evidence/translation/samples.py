@@ -75,13 +75,13 @@ class Samples(Sampler):
             finally:
                 sys.settrace(tracer)
 
-    def _check_types(self, method: Method, state: SpecState) -> None:
+    def _check_types(self, method: Method, state: SpecState, before: SpecState) -> None:
         size = 0
         for part in types.within([*state.values()]):
             size += sys.getsizeof(part)
             if size > _MOST_BYTES or (type(part) is int and part.bit_length() > _MOST_BITS):
                 raise EndlessCall
-        super()._check_types(method, state)
+        super()._check_types(method, state, before)
 
     # Encoding
 
