@@ -54,7 +54,8 @@ def _class_and_names(query: Query) -> Hashable | None:
     claim, scenario, subject = query.claim, query.claim.scenario, query.claim.subject
     if isinstance(scenario, SpecScenario):
         symmetry = scenario.symmetry_class(claim)
-        return symmetry and (type(scenario), symmetry, tuple(getattr(subject, "names", ())))
+        members = tuple(scenario.instance.members.values())
+        return symmetry, members, tuple(getattr(subject, "names", ()))
     if not isinstance(subject, Cluster) or (symmetry := symmetry_class(claim)) is None:
         return None
     names = subject.node_names, subject.sites, subject.witness, scenario.assumptions

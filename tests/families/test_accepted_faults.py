@@ -85,7 +85,7 @@ def test_a_part_is_refuted_exactly_if_what_if_finds_an_outage(tmp_path, kind, se
         leaders = config.constants()["possible_firsts"]
         starts = [replace(config, **{LEADER[kind]: leader}) for leader in leaders]
     # The answers about the whole property are on offer, and must not be taken for its parts.
-    shared, compared = SharedAnswers(family), 0
+    shared, compared = SharedAnswers(), 0
     for name, steps in steps_by_property(family, config).items():
         answers = [
             (

@@ -5,7 +5,7 @@ import inspect
 import json
 import os
 from collections import Counter
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from importlib.metadata import version
@@ -17,6 +17,7 @@ from quorate.analysis.check import Show, ignore, with_fix
 from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.causes import replay_query
 from quorate.checker.cross_check import cross_checked
+from quorate.checker.deciding.shared_answers import in_any_names
 from quorate.checker.deciding.solve import solve
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
@@ -247,21 +248,16 @@ class _FleetQueries:
         """The query that is decided in place of each query of each cluster. Within a cluster, a
         query stands for itself: `run` recognises symmetry there too, and gives each a trace in its
         own names."""
-        firsts: dict[Hashable, tuple[int, Query]] = {}
+        firsts: dict[object, tuple[int, Query]] = {}
 
         def representative(index: int, query: Query) -> Query:
-            owner, first = firsts.setdefault(_key(self.selections[index], query), (index, query))
+            owner, first = firsts.setdefault(in_any_names(query), (index, query))
             return query if owner == index else first
 
         return [
             {query: representative(index, query) for query in selection.queries()}
             for index, selection in enumerate(self.selections)
         ]
-
-
-def _key(selection: Selection, query: Query) -> Hashable:
-    key = attempted(selection.family.symmetry_class, query.claim)
-    return query if key is None or isinstance(key, Failed) else (query.kind, key)
 
 
 def _decide(

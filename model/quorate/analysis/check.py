@@ -10,6 +10,7 @@ from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
 from quorate.checker.cross_check import cross_checked
+from quorate.checker.deciding.shared_answers import SharedAnswers
 from quorate.checker.deciding.solve import solve, solve_together
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
@@ -136,7 +137,7 @@ def check_inputs(
     properties, and lets the traces of covers vary between runs. The callbacks receive the report so
     far: before the search for a failing cluster's fix, and when a cluster is done.
     """
-    clusters = list[Checked]()
+    clusters, shared = list[Checked](), SharedAnswers()
 
     def report_with(latest: Checked) -> CheckReport:
         return CheckReport([*clusters, latest], unreadable=inputs.unreadable)
@@ -163,7 +164,14 @@ def check_inputs(
         for loaded, selection, called in zip(every, selections, file_labels(every), strict=True):
             with keeping_workers():
                 checked = check_loaded(
-                    loaded, selection, limits, Progress(progress), writer, called, explain=explain
+                    loaded,
+                    selection,
+                    limits,
+                    Progress(progress),
+                    writer,
+                    called,
+                    explain=explain,
+                    shared=shared,
                 )
                 checked = replace(checked, skips_fixes=not fixes)
                 checked = with_fix(checked, limits, progress, preview)
@@ -298,6 +306,7 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
     *,
     explain: bool = False,
     outcomes: Callable[[], Sequence[Takeover]] = tuple,
+    shared: SharedAnswers | None = None,
 ) -> Checked:
     """Check the selected properties, including under other versions, and write the output.
 
@@ -322,10 +331,10 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
     ]
     if writes or explain:
         # Certificates and runs under other rules would not be about this cluster.
-        results = solve(selection, limits, progress, certify=writes, explain=True)
-        elsewhere = solve_together(others, limits, progress) if others else []
+        results = solve(selection, limits, progress, certify=writes, explain=True, shared=shared)
+        elsewhere = solve_together(others, limits, progress, shared=shared) if others else []
     else:
-        results, *elsewhere = solve_together([selection, *others], limits, progress)
+        results, *elsewhere = solve_together([selection, *others], limits, progress, shared=shared)
     differences = [
         Differences.of(variant, results, there)
         for variant, there in zip(variants, elsewhere, strict=True)

@@ -23,6 +23,7 @@ from quorate.analysis.changes.unread_changes import is_unchanged, modelled, with
 from quorate.analysis.check import Show, ignore
 from quorate.analysis.designs import not_a_design, tabulated
 from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.deciding.shared_answers import SharedAnswers
 from quorate.checker.family import Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.progress import Progress
@@ -59,7 +60,7 @@ def compare(
     report lists them instead.
     """
     limits, counter = limits or Limits(), Progress(progress)
-    revision = partial(Revision, limits=limits, progress=counter)
+    revision = partial(Revision, limits=limits, progress=counter, shared=SharedAnswers())
     change = _surveyed(normalised(before), normalised(after), run_specs=run_specs)
     if change.is_of_repository:
         if output is not None:

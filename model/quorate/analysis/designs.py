@@ -8,6 +8,7 @@ from pathlib import Path
 
 from quorate.analysis.changes.revision import Revision
 from quorate.analysis.check import Show, ignore
+from quorate.checker.deciding.shared_answers import SharedAnswers
 from quorate.checker.faults import Step
 from quorate.checker.layout import Layout
 from quorate.checker.parallel.run import Limits
@@ -45,12 +46,14 @@ def compare_designs(
         raise InputError(
             f"a table has 2 to {MOST_DESIGNS} designs, not {len(paths)}; name that many files"
         )
-    limits, revisions = limits or Limits(), []
+    limits, revisions, shared = limits or Limits(), [], SharedAnswers()
     if plain:
         limits = replace(limits, borrowing=(QueryKind.COVER,))
     every = all_of(partial(read_inputs, [path]) for path in paths)
     for path, inputs in zip(paths, every, strict=True):
-        revisions.append(Revision(inputs.loaded[0], limits, Progress(progress), plain=plain))
+        revisions.append(
+            Revision(inputs.loaded[0], limits, Progress(progress), plain=plain, shared=shared)
+        )
         if inputs.has_repository or not revisions[-1].layout.nodes:
             raise not_a_design(path)
     with keeping_workers():

@@ -229,9 +229,8 @@ def search(request: Request) -> Advice:
     family = loaded.family
     if isinstance(family, Adviser):
         return family.advise(replace(request, limits=for_search(limits)))
-    budget, shared = Budget(limits.first_fix_within or inf, request.until), SharedAnswers(family)
-    for result in known or ():
-        shared.add(result)
+    budget = Budget(limits.first_fix_within or inf, request.until)
+    shared = SharedAnswers(known or ())
     everything = Selection(family, loaded.config)
     if known is None or not _is_complete(everything, known):
         known = solve(everything, limits, progress, shared=shared)

@@ -11,7 +11,7 @@ from typing import Any, Literal, Protocol
 
 from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.interruptions import NO_TRIGGERS, Interruption, Tolerance
-from quorate.checker.model import Mutant, Scenario, Subject
+from quorate.checker.model import Mutant, Scenario, Subject, SymmetryClass
 from quorate.checker.note_types import RENAMED_NOTES, Doubt, NoteType, doubts_of
 from quorate.checker.notes import Note, NoteKind, unread_note
 from quorate.checker.procedure import Procedure
@@ -416,9 +416,9 @@ class ClaimSource[C: Subject](Protocol):
         """Return warnings about timers that do not fit together. `advise` never adds one."""
         return ()
 
-    def symmetry_class(self, claim: Claim) -> Hashable | None:
-        """A key that is equal only for claims with the same answer, even about different
-        configurations, so that `audit` decides one for all."""
+    def symmetry_class(self, claim: Claim) -> SymmetryClass | None:
+        """A key that is equal only for claims about the same system and property, apart from
+        names. A run decides one claim for all that have it, even in other configurations."""
         return None
 
 

@@ -304,10 +304,7 @@ class _Search:
 
     @cached_property
     def _shared(self) -> SharedAnswers:
-        shared = SharedAnswers(self._loaded.family)
-        for result in self.request.known or ():
-            shared.add(result)
-        return shared
+        return SharedAnswers(self.request.known or ())
 
     def _solved(self, config: Any) -> list[Result]:
         selection, limits = Selection(self._loaded.family, config), for_search(self.request.limits)

@@ -13,6 +13,7 @@ from quorate.checker.acceptances import with_accepted_notes
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.cross_check import Contradicted, cross_checked
 from quorate.checker.data_loss import DataAnswer, DataLoss
+from quorate.checker.deciding.shared_answers import SharedAnswers
 from quorate.checker.deciding.solve import solve
 from quorate.checker.family import Loaded
 from quorate.checker.faults import Step
@@ -54,6 +55,8 @@ class Revision:
     """The nodes whose own faults are not simulated."""
     plain: bool = False
     """Whether to omit the generic properties, as `check` does without -v."""
+    shared: SharedAnswers | None = None
+    """The answers about the other revisions."""
 
     @cached_property
     def checked(self) -> Checked:
@@ -90,7 +93,8 @@ class Revision:
         return None
 
     def _check(self, selection: Selection) -> Checked:
-        results = self._cross_checked(solve(selection, self.limits, self.progress))
+        results = solve(selection, self.limits, self.progress, shared=self.shared)
+        results = self._cross_checked(results)
         return Checked(
             with_accepted_notes(selection, self.loaded, results), placed(self.loaded, results)
         )

@@ -1,40 +1,50 @@
-"""Reuses answers between configurations that ask the same query."""
+"""Reuses answers between the configurations of one run that ask the same query."""
 
-from collections.abc import Hashable
-from typing import Any
+from collections.abc import Iterable
+from dataclasses import replace
 
 from quorate.checker.deciding.accept import by_equivalence
 from quorate.checker.failures import Failed, attempted
-from quorate.checker.family import Family
+from quorate.checker.installed import family_of
+from quorate.checker.model import SymmetryClass
 from quorate.checker.query import ProofFound, Query
 from quorate.checker.results import Result
 from quorate.system import Refuted
 
 
 class SharedAnswers:
-    """Answers about some configurations of one family, for others that ask the same. A run is in
-    the names of its own query, so only that gets it."""
+    """The proofs and traces found so far, for queries that differ at most in names."""
 
-    def __init__(self, family: Family[Any]) -> None:
-        self._family = family
-        self._results: dict[Hashable, Result] = {}
-
-    def _symmetry_class(self, query: Query) -> Hashable:
-        key = attempted(self._family.symmetry_class, query.claim)
-        return query if key is None or isinstance(key, Failed) else (query.kind, key)
+    def __init__(self, known: Iterable[Result] = ()) -> None:
+        self._results: dict[object, Result] = {}
+        for result in known:
+            self.add(result)
 
     def add(self, result: Result) -> None:
-        query, answer = result.query, result.answer
-        if query.mutant is None and isinstance(answer, ProofFound | Refuted):
-            self._results[query] = result
-            if isinstance(answer, ProofFound):
-                self._results[self._symmetry_class(query)] = result
+        if isinstance(result.answer, ProofFound | Refuted):
+            self._results.setdefault(in_any_names(result.query), result)
 
     def get(self, query: Query) -> Result | None:
-        if query.mutant is not None:
-            return None
-        known = self._results.get(query) or self._results.get(self._symmetry_class(query))
+        known = self._results.get(in_any_names(query))
         if known is None:
             return None
         answer = by_equivalence(query, known.query, known.answer)
+        if isinstance(answer, Refuted) and (own := _symmetry_class(query)):
+            trace = attempted(own.renamed, answer.trace, _symmetry_class(known.query))
+            if isinstance(trace, Failed):
+                return None
+            answer = replace(answer, trace=trace)
         return Result(query, answer, 0.0, {}, situation=known.situation)
+
+
+def in_any_names(query: Query) -> object:
+    """Return a key that is equal for queries that differ only in names, whatever their clusters."""
+    symmetry = _symmetry_class(query)
+    return query if symmetry is None else (query.kind, symmetry)
+
+
+def _symmetry_class(query: Query) -> SymmetryClass | None:
+    """A mutant has none, because a broken rule may treat names differently."""
+    family = None if query.mutant else family_of(query.claim.scenario)
+    symmetry = attempted(family.symmetry_class, query.claim) if family else None
+    return None if isinstance(symmetry, Failed) else symmetry

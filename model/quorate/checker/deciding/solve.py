@@ -78,14 +78,13 @@ def solve_together(
             source=_Revised.of(source, places, chosen),
             watch=progress.waiting,
             engines=progress.running,
+            shared=shared,
         )
         for result in explained(arriving) if explain else arriving:
             answered.append(result)
             progress.done += 1
             if fails_spec(result):
                 progress.refuted(result.query)
-            if shared:
-                shared.add(result)
 
     waves = defaultdict[_Wave, dict[int, Query]](dict)
     for place, query in enumerate(queries):
@@ -101,9 +100,6 @@ def solve_together(
                     progress.total -= 1
                 elif may_follow and (proof := by_generalisation(query, answers)):
                     answered.append(Result(query, proof, 0.0, {}))
-                    progress.done += 1
-                elif shared and (known := shared.get(query)):
-                    answered.append(known)
                     progress.done += 1
                 else:
                     places.append(place)

@@ -6,6 +6,7 @@ from collections.abc import Callable, Generator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from quorate.checker.deciding.shared_answers import SharedAnswers
 from quorate.checker.deciding.symmetry import Representatives
 from quorate.checker.parallel.executor import Executor, GivenQueries, Source, Watch, Work
 from quorate.checker.parallel.local import LocalProcesses, ThisProcess
@@ -74,6 +75,7 @@ def run(
     source: Source | None = None,
     watch: Watch = lambda _: None,
     engines: Callable[[Sequence[str]], object] = lambda _: None,
+    shared: SharedAnswers | None = None,
 ) -> Generator[Result]:
     """The results, as they arrive. Those about one system come in the order of the queries. If
     queries differ only in names, one of them is asked. Closing the generator stops the work.
@@ -81,20 +83,24 @@ def run(
     `watch` is called at least once a second with the queries that are being answered. On this
     machine, `engines` is called before it with those that work on the first query. `source`
     recreates the queries in processes that do not inherit them; without it, they are pickled.
+    What is `shared` already is not asked again, and new answers are added there.
 
     Raises `ValueError` if queries cannot be sent to a process that needs them, and `InputError`
     if the scheduler cannot be reached or a model takes a term for a truth value.
     """
     representatives = Representatives.among(queries)
-    work = Work(
-        queries,
-        representatives.firsts,
-        limits.seconds,
-        certify,
-        source or GivenQueries(queries),
-    )
+    asked = []
+    for place in representatives.firsts:
+        # A certificate needs a proof in the claim's own names.
+        if shared and not certify and (known := shared.get(queries[place])):
+            yield from representatives.answered(known)
+        else:
+            asked.append(place)
+    work = Work(queries, asked, limits.seconds, certify, source or GivenQueries(queries))
     executor = limits.executor
     if isinstance(executor, LocalProcesses):
         executor = replace(executor, engines=engines)
     for result in executor.results(work, watch):
+        if shared:
+            shared.add(result)
         yield from representatives.answered(result)

@@ -1,6 +1,6 @@
 """The claims about quorum, and the scenario that they are made under."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any, get_args
@@ -202,8 +202,9 @@ class QuorumScenario(SpecScenario, Restrictable):
             likely=tuple(likely),
         )
 
-    def symmetry_class(self, claim: Claim) -> None:
-        """One problem serves claims about different faults."""
+    @property
+    def restrictions(self) -> Hashable:
+        return self.faults, self.subject.device is None
 
     def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Explanation:
         return explain(self.subject, instance, run, context)

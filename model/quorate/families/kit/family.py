@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.family import Edit, Example, Family, Loaded
 from quorate.checker.layout import ClusterState, Layout
-from quorate.checker.model import Scenario, Subject
+from quorate.checker.model import Scenario, Subject, SymmetryClass
 from quorate.checker.notes import Note
 from quorate.checker.takeovers import Objectives, Takeover
 from quorate.errors import InputError, Place
@@ -21,9 +21,12 @@ from quorate.families.kit.interruptions import with_short_detection
 from quorate.families.kit.names import refuse_credentials
 from quorate.families.kit.quotable import SETTINGS_FILE
 from quorate.families.kit.required_properties import missing_properties
+from quorate.families.kit.scenario import SpecScenario
 from quorate.families.kit.separation import separations
+from quorate.families.kit.service_outcomes import SimulatedScenario
 from quorate.families.kit.timers import Timer, TimerRule, unusual_timers
 from quorate.files.source import shown
+from quorate.spec.reading import is_built_in
 lazy from quorate.families.kit.availability import availability
 lazy from quorate.families.kit.layout import layout_of, states_of
 lazy from quorate.families.kit.takeovers import further_takeovers, takeovers
@@ -42,6 +45,13 @@ class ClusterFamily[C: Subject](Family[C]):
     scenario_type: ClassVar[Any]
     timers: Sequence[TimerRule[C]] = ()
     quotable = SETTINGS_FILE
+
+    def symmetry_class(self, claim: Claim) -> SymmetryClass | None:
+        scenario = claim.scenario
+        # The model of a plugin's own scenario may depend on anything in its cluster.
+        if isinstance(scenario, SpecScenario | SimulatedScenario) and is_built_in(type(scenario)):
+            return scenario.symmetry_class(claim)
+        return None
 
     def read_files(
         self, paths: Sequence[Path], supplement: Path | None

@@ -17,9 +17,10 @@ from quorate.families.kit import stored
 from quorate.families.kit.runs import named
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState
-from quorate.spec.language import Role, Spec
+from quorate.spec.language import Role, Sort, Spec
+from quorate.spec.reading import is_built_in
 from quorate.spec.types import exact
-from quorate.system import Trace
+from quorate.system import State, Step, Trace
 from quorate.system.first_order.grounding import Grounding
 
 
@@ -61,6 +62,22 @@ class SpecProblem:
 def built(problem: Problem) -> SpecInstance:
     """Build a problem's instance once, because compiled specs are cached by instance."""
     return problem.build()
+
+
+@lru_cache(maxsize=256)
+def _at_places(problem: Problem) -> object:
+    """Return all that determines a problem's instance, with the members' places for their names."""
+    instance = built(problem)
+    python = Interpreter(instance)
+    starts = {a.name: python.start(a) for a in instance.attributes if a.name in instance.constants}
+    sizes = tuple((sort, len(members)) for sort, members in instance.members.items())
+    return instance.spec, sizes, _without_names(exact(starts))
+
+
+def _without_names(key: Any) -> Any:
+    if type(key) in (tuple, frozenset):
+        return type(key)(map(_without_names, key))
+    return key.index if isinstance(key, Sort) else key
 
 
 def ask[T](instance: SpecInstance, state: SpecState, question: Callable[[Any], T]) -> T:
@@ -124,14 +141,23 @@ class ScenarioModel(SpecModel):
 
 @dataclass(frozen=True)
 class _SymmetryClass:
-    problem: Problem
+    system: object
     question: Hashable
+    scenario: SpecScenario = field(compare=False)
 
-    def renamed(self, trace: Trace, of: object) -> Trace:
-        """Return the trace unchanged, because traces contain no node names."""
+    def renamed(self, trace: Trace, of: _SymmetryClass) -> Trace:
+        """The only names in a trace are those of the members in the names of its variables."""
         if of != self:
             raise ValueError("the traces belong to different systems")
-        return trace
+        if of.scenario.instance.members == self.scenario.instance.members:
+            return trace
+        names = of.scenario.model().grounding.renaming(self.scenario.model().member_names)
+
+        def own(values: State) -> State:
+            return {names.get(name, name): value for name, value in values.items()}
+
+        steps = (Step(step.action, own(step.inputs), own(step.state)) for step in trace.steps)
+        return Trace(own(trace.initial), tuple(steps), trace.loop_start)
 
 
 class SpecScenario:
@@ -177,17 +203,22 @@ class SpecScenario:
         whole: type = self.instance.spec
         return SpecMutant(name, sentence, combined(rule, whole))
 
-    def symmetry_class(self, claim: Claim) -> _SymmetryClass | None:
-        """Return the key under which equivalent properties share a result.
+    @property
+    def restrictions(self) -> Hashable:
+        """Whatever else the model's system depends on, besides the `instance` and `fault_scope`."""
+        return None
 
-        A scenario whose model depends on more than its `problem` must override this.
-        """
+    def symmetry_class(self, claim: Claim) -> _SymmetryClass | None:
+        """Return the key under which equivalent properties share a result."""
         question = (claim.make_property, claim.make_cover, claim.expectation)
         search = (claim.depth_bound, claim.path, claim.shown_along, self.adders)
         faults = None
         if isinstance(self, Restrictable) and (scope := self.fault_scope):
             faults = (scope.excludes, scope.choices(self.fault_actions()))
-        return _SymmetryClass(self.problem, (question, search, faults, self.configured_leader))
+        # A plugin's model may use more of its problem than the instance, such as the names.
+        problem = _at_places(self.problem) if is_built_in(type(self)) else self.problem
+        system = (type(self), problem, self.restrictions, faults)
+        return _SymmetryClass(system, (question, search), self)
 
     def to_json(self) -> dict[str, Any]:
         return stored.stored(self.family, self)

@@ -570,6 +570,11 @@ class ClusterScenario(SpecScenario, Restrictable):
     def configured_leader(self) -> str:
         return self._family._configured_leader(self.subject)
 
+    @property
+    def restrictions(self) -> int | None:
+        leader = self.configured_leader
+        return self.subject.names.index(leader) if leader else None
+
     def fault_actions(self) -> Sequence[FaultAction]:
         return actions_for(self.subject, self.faults.kinds)
 

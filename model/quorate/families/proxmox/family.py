@@ -1,6 +1,6 @@
 """Proxmox VE as a family. What `check` does not need is imported late."""
 
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import chain, permutations
 from pathlib import Path
@@ -164,10 +164,6 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
     def place_of_fix(self, config: Config, edit: Edit[Config], claim: Claim) -> Place | None:
         guest = claim.about if claim.about in config.guest else ""
         return best_place(changed_places(config, edit.config, guest), place_of(config, claim))
-
-    def symmetry_class(self, claim: Claim) -> Hashable | None:
-        scenario = claim.scenario
-        return scenario.symmetry_class(claim) if isinstance(scenario, GuestScenario) else None
 
     def describe(self, config: Config) -> str:
         return describe(config)

@@ -4,7 +4,7 @@ A claim includes only the relevant guests. They are numbered instead of named, s
 only in names share one answer.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any, Literal
@@ -162,6 +162,10 @@ class GuestScenario(SpecScenario, Restrictable):
         named = self._named.cut.with_numbered_guests().in_order()
         pairs = zip(named.cluster.names, self.problem.cut.cluster.names, strict=True)
         return votes.survival_actions(self.faults, {name: [number] for name, number in pairs})
+
+    @property
+    def restrictions(self) -> Hashable:
+        return self.faults
 
     def model(self) -> GuestModel:
         return GuestModel(self.instance, adders=self.adders, scenario=self)

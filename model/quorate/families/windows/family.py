@@ -1,6 +1,6 @@
 """Windows failover clusters as a family. The configuration is what the readers return."""
 
-from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 from importlib import resources
@@ -23,7 +23,7 @@ from quorate.checker.family import (
 from quorate.checker.faults import Detail, Steps
 from quorate.checker.interruptions import Interruption, Tolerance
 from quorate.checker.layout import ClusterState, Layout
-from quorate.checker.model import Mutant, Scenario
+from quorate.checker.model import Mutant, Scenario, SymmetryClass
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.procedure import Procedure
 from quorate.checker.results import TEXT, object_schema
@@ -332,7 +332,7 @@ class Windows(Family[Imported]):
         is_of_groups = isinstance(scenario, groups.GroupsScenario)
         return groups.Mutant[name] if is_of_groups else membership.Mutant[name]
 
-    def symmetry_class(self, claim: Claim) -> Hashable | None:
+    def symmetry_class(self, claim: Claim) -> SymmetryClass | None:
         return symmetry_class(claim)
 
     def places(self, config: Imported, claims: Sequence[Claim]) -> Sequence[Place | None]:

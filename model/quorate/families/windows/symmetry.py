@@ -4,10 +4,10 @@ A cluster refines another if all its runs are runs of that one. Whatever holds f
 other then holds for its own.
 """
 
-from collections.abc import Hashable
 from dataclasses import replace
 
 from quorate.checker.claim import Claim
+from quorate.checker.model import SymmetryClass
 from quorate.families.windows.config import (
     Cluster,
     NodeAndCloudMajority,
@@ -21,7 +21,7 @@ from quorate.families.windows.membership.symmetry import membership_class
 lazy from quorate.families.windows.groups.scenario import GroupsScenario
 
 
-def symmetry_class(claim: Claim) -> Hashable | None:
+def symmetry_class(claim: Claim) -> SymmetryClass | None:
     """A key that is equal for two claims if the answer to one is the answer to the other, even if
     they are about different clusters. None if the claim has no such key."""
     scenario = claim.scenario

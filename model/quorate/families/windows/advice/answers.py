@@ -1,6 +1,6 @@
 """Collects results about a cluster and its changed versions."""
 
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -9,6 +9,7 @@ from time import monotonic
 from quorate.checker.budget import Budget
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.cross_check import Contradicted
+from quorate.checker.deciding.shared_answers import in_any_names
 from quorate.checker.family import Family
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.progress import Progress
@@ -19,7 +20,7 @@ from quorate.families.windows.advice.separation import with_moves_made
 from quorate.families.windows.config import Cluster, exposure_after, is_moved
 from quorate.families.windows.readers import Imported
 from quorate.families.windows.readers.hosted_witness import is_on_what_runs
-from quorate.families.windows.symmetry import refined, refining, symmetry_class
+from quorate.families.windows.symmetry import refined, refining
 from quorate.families.windows.topics import with_topics
 from quorate.families.windows.unmodelled import applicable_claims
 from quorate.system import Refuted
@@ -30,7 +31,7 @@ class KnownAnswers:
     """A cache of results across clusters. A query is not asked again under other names, nor if the
     answer to another query settles it."""
 
-    _known: dict[Hashable, Result] = field(default_factory=dict, compare=False, repr=False)
+    _known: dict[object, Result] = field(default_factory=dict, compare=False, repr=False)
 
     def learn(self, results: Iterable[Result]) -> None:
         """Remembers the results."""
@@ -54,7 +55,7 @@ class KnownAnswers:
         return result if result is not None and _is_of_all_runs(result) else None
 
 
-def _implying(query: Query) -> Hashable:
+def _implying(query: Query) -> object:
     """A query that settles this one if it has the answer that one hopes for; None if there is
     none.
 
@@ -75,18 +76,6 @@ def _is_of_all_runs(result: Result) -> bool:
     """Whether the claim is proved, or the cover is reached."""
     expected = {QueryKind.CLAIM: ProofFound, QueryKind.COVER: Refuted}
     return isinstance(result.answer, expected.get(result.query.kind, ()))
-
-
-def in_any_names(query: Query) -> Hashable:
-    """A key that is equal for queries that differ only in names, whatever their clusters. If a
-    query has no symmetry class, its key is unique."""
-    try:
-        key = symmetry_class(query.claim)
-        hash(key)
-    except Exception:
-        # It is asked on its own.
-        return query
-    return query if key is None else (query.kind, key)
 
 
 LEAST_SECONDS = 0.1

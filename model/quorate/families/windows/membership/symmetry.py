@@ -2,8 +2,8 @@
 answer about one of them is true of all."""
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
-from functools import lru_cache
+from dataclasses import dataclass, field, replace
+from functools import lru_cache, partial
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation
@@ -11,6 +11,7 @@ from quorate.families.windows.config import Cluster, Heartbeats, VersionSource
 from quorate.families.windows.membership.assumptions import Assumptions
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.scenario import MembershipScenario
+from quorate.system import Trace, action_name
 
 
 @dataclass(frozen=True)
@@ -26,6 +27,14 @@ class MembershipClass:
     shown_along: tuple[str, ...]
     expectation: Expectation
     depth_bound: int
+    sites: tuple[str, ...] = field(compare=False)
+
+    def renamed(self, trace: Trace, of: MembershipClass) -> Trace:
+        """The only names in a trace are those of the sites that fail."""
+        loss = partial(action_name, ActionLabel.SITE_FAILURE)
+        actions = dict(zip(map(loss, of.sites), map(loss, self.sites), strict=True))
+        steps = (replace(s, action=actions.get(s.action, s.action)) for s in trace.steps)
+        return replace(trace, steps=tuple(steps))
 
 
 def membership_class(claim: Claim, scenario: MembershipScenario) -> MembershipClass:
@@ -39,6 +48,7 @@ def membership_class(claim: Claim, scenario: MembershipScenario) -> MembershipCl
         claim.shown_along,
         claim.expectation,
         claim.depth_bound,
+        tuple(site.name for site in scenario.cluster.sites),
     )
 
 

@@ -1,0 +1,112 @@
+"""Answers are reused between configurations only where the system and the property are the same."""
+
+import re
+from collections import defaultdict
+from itertools import islice
+from random import Random
+
+import pytest
+
+import quorate as q
+from benchmarks.clusters import machines_file
+from benchmarks.repositories import with_project
+from quorate.checker.deciding.shared_answers import SharedAnswers, in_any_names
+from quorate.checker.deciding.solve import solve
+from quorate.checker.parallel.local import LocalProcesses
+from quorate.checker.selection import Selection
+from quorate.evidence.replay import Replayer
+from quorate.families.kit.scenario import SpecScenario
+from tests.cli.running import quorate
+
+pytestmark = pytest.mark.slow
+
+NAMES = {
+    "stretched-cluster": r"HV\d|East|West",
+    "corosync-qdevice": r"node\d",
+    "proxmox-one-replica": r"pve\d",
+    "pacemaker-late-fencing": r"db\d",
+    "etcd-two-zones": r"cp\d|zone-[ab]",
+    "patroni-same-site": r"db\d|North|South",
+    "sentinel-no-persistence": r"cache\d",
+}
+"""Examples, each with a pattern for the names of its nodes and sites."""
+
+
+def example(folder, name, renamed=None):
+    folder.mkdir()
+    quorate("init", name, cwd=folder).check_returncode()
+    [path] = folder.glob(f"{name}*")
+    for old in sorted(folder.rglob("*"), reverse=True) if renamed else ():
+        if old.is_file():
+            text = re.sub(renamed, r"\g<0>x", old.read_text(encoding="utf-8"))
+            old.write_text(text, encoding="utf-8")
+        old.rename(old.with_name(re.sub(renamed, r"\g<0>x", old.name)))
+    return q.load(path)
+
+
+@pytest.fixture
+def asked(monkeypatch):
+    """The queries that have reached the workers."""
+    queries, results = [], LocalProcesses.results
+
+    def recording(executor, work, watch):
+        queries.extend(work.queries[place] for place in work.asked)
+        return results(executor, work, watch)
+
+    monkeypatch.setattr(LocalProcesses, "results", recording)
+    return queries
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_renamed_cluster_gets_the_same_verdicts_and_traces_of_its_own(tmp_path, asked, name):
+    shared, limits = SharedAnswers(), q.Limits()
+    first = solve(Selection.of(example(tmp_path / "a", name)), limits, shared=shared)
+    at_first = len(asked)
+    second = solve(Selection.of(example(tmp_path / "b", name, NAMES[name])), limits, shared=shared)
+    assert first[0].claim.subject != second[0].claim.subject
+    assert [result.verdict for result in second] == [result.verdict for result in first]
+    assert len(asked) - at_first < at_first / 2
+    for result in (result for result in second if result.trace is not None):
+        model = result.query.model()
+        Replayer(model.system).replay_refutation(result.trace, result.query.asks(model))
+
+
+def formulas(query):
+    system = (model := query.model()).system
+    actions = [(action.name, action.guard, action.updates) for action in system.actions]
+    terms = [*system.initial, *(term for _, guard, _ in actions for term in guard)]
+    terms += (term for *_, updates in actions for term in updates.values())
+    terms += filter(lambda part: hasattr(part, "sexpr"), vars(query.asks(model)).values())
+    return tuple(term.sexpr() for term in terms)
+
+
+@pytest.mark.parametrize("name", [*NAMES][1:])
+def test_equal_keys_mean_equal_formulas_among_the_edits_of_a_cluster(tmp_path, name):
+    loaded, by_key = example(tmp_path / "a", name), defaultdict(set)
+    edits = islice(loaded.family.edits(loaded.config), 6)
+    for config in (loaded.config, *(edit.config for edit in edits)):
+        for query in Selection(loaded.family, config).queries():
+            if isinstance(scenario := query.claim.scenario, SpecScenario):
+                by_key[in_any_names(query), *scenario.instance.members.values()].add(
+                    formulas(query)
+                )
+    assert len(by_key) > len(Selection(loaded.family, loaded.config).queries())
+    assert all(len(systems) == 1 for systems in by_key.values())
+
+
+def test_compare_asks_again_only_about_the_changed_role(tmp_path, asked):
+    before = machines_file(tmp_path, 3, Random(1))
+    head, _, tail = before.read_text(encoding="utf-8").rpartition("failover_threshold = ")
+    (after := tmp_path / "after.toml").write_text(f"{head}failover_threshold = 1{tail}", "utf-8")
+    assert q.compare(before, after).exit_code == 0
+    changed = q.load(after).config.cluster
+    again = [query for query in asked if query.claim.subject == changed]
+    assert again
+    assert len(again) < len(asked) / 3
+    assert not [query for query in again if not query.claim.about]
+
+
+def test_a_repository_asks_about_one_of_the_clusters_that_differ_only_in_names(tmp_path, asked):
+    report = q.check(with_project(tmp_path, 3))
+    assert [checked.exit_code for checked in report.reports] == [0, 0, 0]
+    assert len({query.claim.subject for query in asked}) == 1
