@@ -40,6 +40,18 @@ class Trace:
         """The number of steps."""
         return len(self.steps)
 
+    def renamed(self, names: Mapping[str, str]) -> Trace:
+        """Return the trace with new names for some variables, inputs and actions."""
+
+        def own(values: State) -> State:
+            return {names.get(name, name): value for name, value in values.items()}
+
+        steps = (
+            Step(names.get(step.action, step.action), own(step.inputs), own(step.state))
+            for step in self.steps
+        )
+        return Trace(own(self.initial), tuple(steps), self.loop_start)
+
     @property
     def states(self) -> Iterator[State]:
         yield self.initial

@@ -22,6 +22,8 @@ pytestmark = pytest.mark.slow
 
 NAMES = {
     "stretched-cluster": r"HV\d|East|West",
+    "hyper-v": r"HV\d",
+    "sql-no-witness": r"SQL\d",
     "corosync-qdevice": r"node\d",
     "proxmox-one-replica": r"pve\d",
     "pacemaker-late-fencing": r"db\d",
@@ -80,7 +82,7 @@ def formulas(query):
     return tuple(term.sexpr() for term in terms)
 
 
-@pytest.mark.parametrize("name", [*NAMES][1:])
+@pytest.mark.parametrize("name", [*NAMES][3:])
 def test_equal_keys_mean_equal_formulas_among_the_edits_of_a_cluster(tmp_path, name):
     loaded, by_key = example(tmp_path / "a", name), defaultdict(set)
     edits = islice(loaded.family.edits(loaded.config), 6)

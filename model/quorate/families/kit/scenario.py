@@ -20,7 +20,7 @@ from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState
 from quorate.spec.language import Role, Sort, Spec
 from quorate.spec.reading import is_built_in
 from quorate.spec.types import exact
-from quorate.system import State, Step, Trace
+from quorate.system import Trace
 from quorate.system.first_order.grounding import Grounding
 
 
@@ -151,13 +151,8 @@ class _SymmetryClass:
             raise ValueError("the traces belong to different systems")
         if of.scenario.instance.members == self.scenario.instance.members:
             return trace
-        names = of.scenario.model().grounding.renaming(self.scenario.model().member_names)
-
-        def own(values: State) -> State:
-            return {names.get(name, name): value for name, value in values.items()}
-
-        steps = (Step(step.action, own(step.inputs), own(step.state)) for step in trace.steps)
-        return Trace(own(trace.initial), tuple(steps), trace.loop_start)
+        members = self.scenario.model().member_names
+        return trace.renamed(of.scenario.model().grounding.renaming(members))
 
 
 class SpecScenario:

@@ -3,7 +3,7 @@ answer about one of them is true of all."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
-from functools import lru_cache, partial
+from functools import lru_cache
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation
@@ -11,7 +11,7 @@ from quorate.families.windows.config import Cluster, Heartbeats, VersionSource
 from quorate.families.windows.membership.assumptions import Assumptions
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.scenario import MembershipScenario
-from quorate.system import Trace, action_name
+from quorate.system import Trace
 
 
 @dataclass(frozen=True)
@@ -27,14 +27,21 @@ class MembershipClass:
     shown_along: tuple[str, ...]
     expectation: Expectation
     depth_bound: int
-    sites: tuple[str, ...] = field(compare=False)
+    scenario: MembershipScenario = field(compare=False)
 
     def renamed(self, trace: Trace, of: MembershipClass) -> Trace:
-        """The only names in a trace are those of the sites that fail."""
-        loss = partial(action_name, ActionLabel.SITE_FAILURE)
-        actions = dict(zip(map(loss, of.sites), map(loss, self.sites), strict=True))
-        steps = (replace(s, action=actions.get(s.action, s.action)) for s in trace.steps)
-        return replace(trace, steps=tuple(steps))
+        """The systems have the same variables and actions, in the same order."""
+        old, new = of.scenario.cluster, self.scenario.cluster
+        if (old.node_names, old.sites) == (new.node_names, new.sites):
+            return trace
+        return trace.renamed(dict(zip(_names(of.scenario), _names(self.scenario), strict=True)))
+
+
+@lru_cache(maxsize=64)
+def _names(scenario: MembershipScenario) -> list[str]:
+    system = scenario.model().system
+    inputs = (one for action in system.actions for one in action.inputs)
+    return [one.name for one in (*system.variables, *inputs)] + [*system.action]
 
 
 def membership_class(claim: Claim, scenario: MembershipScenario) -> MembershipClass:
@@ -48,7 +55,7 @@ def membership_class(claim: Claim, scenario: MembershipScenario) -> MembershipCl
         claim.shown_along,
         claim.expectation,
         claim.depth_bound,
-        tuple(site.name for site in scenario.cluster.sites),
+        scenario,
     )
 
 
