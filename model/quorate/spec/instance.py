@@ -58,6 +58,7 @@ from quorate.spec.types import (
     UnionType,
     UnsupportedType,
     exact,
+    is_flat,
     is_text,
     parts,
     type_of,
@@ -285,6 +286,11 @@ class SpecInstance:
     def attributes(self) -> tuple[Attribute, ...]:
         names = (name for name, mark in self._marks.items() if mark.is_process)
         return (*self.declared, *(own for name in names for own in _of_process(self._method(name))))
+
+    @cached_property
+    def flat(self) -> set[str]:
+        """The attributes that a step need not walk through, however long they grow."""
+        return {attribute.name for attribute in self.attributes if is_flat(attribute.type)}
 
     @cached_property
     def _marks(self) -> Mapping[str, Mark]:

@@ -9,7 +9,7 @@ import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
-from functools import cached_property, partial
+from functools import partial
 from typing import Any
 
 from quorate.errors import Ended, FatalInputError, InputError, QuorateError
@@ -32,7 +32,6 @@ from quorate.spec.types import (
     copied,
     exact,
     has_type,
-    is_flat,
     values_of,
     within,
 )
@@ -274,7 +273,8 @@ class Interpreter:
     def _check_types(self, method: Method, state: SpecState, before: SpecState) -> None:
         for attribute in self.instance.attributes:
             value = state[attribute.name]
-            new = added_to(before[attribute.name], value) if attribute.name in self._flat else value
+            is_flat = attribute.name in self.instance.flat
+            new = added_to(before[attribute.name], value) if is_flat else value
             if not has_type(new, attribute.type, self.members):
                 raise SpecError(
                     method.name, f"sets {attribute.name} to {value!r}, which is outside its type"
@@ -320,16 +320,11 @@ class Interpreter:
 
     def _object(self, state: SpecState) -> Any:
         spec = object.__new__(self.instance.spec)
+        own, flat = vars(spec), self.instance.flat
         for name, value in state.items():
-            is_shallow = name in self._flat and type(value) in (list, set, dict)
-            vars(spec)[name] = value.copy() if is_shallow else copied(value)
+            is_shallow = name in flat and type(value) in (list, set, dict)
+            own[name] = value.copy() if is_shallow else copied(value)
         return spec
-
-    @cached_property
-    def _flat(self) -> set[str]:
-        """The attributes that a step need not walk through, however long they grow."""
-        attributes = self.instance.attributes
-        return {a.name for a in attributes if is_flat(a.type)}
 
     @contextlib.contextmanager
     def _running(self, what: str) -> Iterator[None]:
