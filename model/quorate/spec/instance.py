@@ -57,6 +57,8 @@ from quorate.spec.types import (
     Type,
     UnionType,
     UnsupportedType,
+    copied,
+    copied_flat,
     exact,
     is_flat,
     is_text,
@@ -288,9 +290,9 @@ class SpecInstance:
         return (*self.declared, *(own for name in names for own in _of_process(self._method(name))))
 
     @cached_property
-    def flat(self) -> set[str]:
-        """The attributes that a step need not walk through, however long they grow."""
-        return {attribute.name for attribute in self.attributes if is_flat(attribute.type)}
+    def copiers(self) -> Mapping[str, Callable[[Any], Any]]:
+        """The function that copies the value of each attribute."""
+        return {a.name: copied_flat if is_flat(a.type) else copied for a in self.attributes}
 
     @cached_property
     def _marks(self) -> Mapping[str, Mark]:

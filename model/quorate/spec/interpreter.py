@@ -30,6 +30,7 @@ from quorate.spec.types import (
     added_to,
     changeable_in,
     copied,
+    copied_flat,
     exact,
     has_type,
     values_of,
@@ -273,7 +274,7 @@ class Interpreter:
     def _check_types(self, method: Method, state: SpecState, before: SpecState) -> None:
         for attribute in self.instance.attributes:
             value = state[attribute.name]
-            is_flat = attribute.name in self.instance.flat
+            is_flat = self.instance.copiers[attribute.name] is copied_flat
             new = added_to(before[attribute.name], value) if is_flat else value
             if not has_type(new, attribute.type, self.members):
                 raise SpecError(
@@ -320,10 +321,8 @@ class Interpreter:
 
     def _object(self, state: SpecState) -> Any:
         spec = object.__new__(self.instance.spec)
-        own, flat = vars(spec), self.instance.flat
-        for name, value in state.items():
-            is_shallow = name in flat and type(value) in (list, set, dict)
-            own[name] = value.copy() if is_shallow else copied(value)
+        copiers = self.instance.copiers
+        vars(spec).update({name: copiers.get(name, copied)(value) for name, value in state.items()})
         return spec
 
     @contextlib.contextmanager

@@ -432,6 +432,11 @@ def is_flat(type_: Type) -> bool:
     return isinstance(whole, containers) and getattr(whole, "longest", None) is None and is_fixed
 
 
+def copied_flat(value: Any) -> Any:
+    """Copy a value of a flat type, without looking at its items."""
+    return value.copy() if type(value) in (list, set, dict) else copied(value)
+
+
 def added_to(before: Any, value: Any) -> Any:
     """Return what a long and flat container has gained. Return any other value whole."""
     cls = type(value)

@@ -1,6 +1,6 @@
 """Explores the states of a `ClusterSpec` after what-if steps, in every order of its actions."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 from functools import lru_cache, partial
 from graphlib import CycleError, TopologicalSorter
@@ -24,7 +24,7 @@ from quorate.spec.interpreter import Interpreter, SpecState
 from quorate.spec.language import Role
 from quorate.spec.types import frozen
 
-_MOST_REMEMBERED = 15000
+_MOST_REMEMBERED, _MOST_ANSWERS = 15_000, 50_000
 
 type _States = dict[Key, SpecState]
 
@@ -45,7 +45,7 @@ class Graph:
     `availability` lead through the same states."""
 
     def __init__(self, instance: SpecInstance) -> None:
-        events = optional_events(instance)
+        self.instance, events = instance, optional_events(instance)
         self._methods = {
             "actions": instance.with_role(Role.ACTION),
             "events": [method for method in events if method.name != WRITE],
@@ -55,6 +55,7 @@ class Graph:
             a.name for a in instance.attributes if not a.is_constant or a.start is MISSING
         ]
         self._following: dict[object, _States] = {}
+        self._answers: dict[object, tuple[SpecState, Any]] = {}
         self.harmless: set[Key] = set()
         """The states in which an `Explorer` has found no violation."""
         self.incidents: dict[object, list[Incident]] = {}
@@ -63,7 +64,25 @@ class Graph:
         self.initial = [*Interpreter(instance).initial_states()]
 
     def key(self, state: SpecState) -> Key:
+        return self.remembered(Graph._key, state)
+
+    def _key(self, state: SpecState) -> Key:
         return tuple(frozen(state[name]) for name in self._varying)
+
+    def remembered[T](self, function: Callable[..., T], state: SpecState, *more: Hashable) -> T:
+        """Call `function(self, state, *more)` once. The graph hands out the same objects for its
+        states again and again, so they are told apart by identity, which needs no key."""
+        call = function, id(state), more
+        if call not in self._answers:
+            if len(self._answers) == _MOST_ANSWERS:
+                self._answers.clear()
+            # The entry keeps the state alive, so that no other gets its id.
+            self._answers[call] = state, function(self, state, *more)
+        answer: T = self._answers[call][1]
+        return answer
+
+    def serving(self, state: SpecState) -> set[Node]:
+        return self.remembered(_serving, state)
 
     def following(self, key: Key, state: SpecState, by: str) -> _States:
         """Return the successors of a state by "actions", "events" or "writes", under their keys."""
@@ -107,6 +126,32 @@ def _change(old: Situation, new: Situation, spec: ClusterSpec) -> None:
         spec.partition.update(dict.fromkeys(_nodes(names), number))
 
 
+def _serving(graph: Graph, state: SpecState) -> set[Node]:
+    serving: set[Node] = ask(graph.instance, state, lambda rules: rules.serving() & rules.up)
+    return serving
+
+
+def _after_change(
+    graph: Graph, state: SpecState, old: Situation, new: Situation
+) -> list[SpecState]:
+    return _delayed(graph, state, partial(_change, old, new))
+
+
+def _delayed(graph: Graph, state: SpecState, change: Callable[[Any], None]) -> list[SpecState]:
+    if not issubclass(graph.instance.spec, Delays):
+        return [_changed(graph, state, change)]
+    delays = ask(graph.instance, state, methodcaller("possible_delays"))
+    subsets = (own for size in range(len(delays) + 1) for own in combinations(delays, size))
+    return [_changed(graph, state, methodcaller("apply_step", change, own)) for own in subsets]
+
+
+def _changed(graph: Graph, state: SpecState, change: Callable[[Any], None]) -> SpecState:
+    after = graph.steps.python.step(Method("what_if", Role.FAULT, None, (), change), state, {})
+    if after is None:
+        raise Undecided("the model does not allow such a fault")
+    return after
+
+
 def switchover_targets(step: TakenStep, rules: PartialFaults) -> list[Node]:
     """Return the nodes that a switchover step can promote. It is refused if there are none."""
     if step.drained and not rules.nodes_to_drain() & _nodes(step.drained):
@@ -136,27 +181,14 @@ class Explorer:
         return self.settled(starts, step)
 
     def _after(self, state: SpecState, before: Situation, step: TakenStep) -> list[SpecState]:
+        graph = graph_of(self.instance)
         if step.kind != "switchover":
-            return self._delayed(state, partial(_change, before, step.after))
+            return graph.remembered(_after_change, state, before, step.after)
         targets = ask(self.instance, state, partial(switchover_targets, step))
         changes = (
             methodcaller("on_drain" if step.drained else "on_switchover", n) for n in targets
         )
-        return [after for change in changes for after in self._delayed(state, change)] or [state]
-
-    def _delayed(self, state: SpecState, change: Callable[[Any], None]) -> list[SpecState]:
-        if not issubclass(self.instance.spec, Delays):
-            return [self._changed(state, change)]
-        delays = ask(self.instance, state, methodcaller("possible_delays"))
-        subsets = (own for size in range(len(delays) + 1) for own in combinations(delays, size))
-        return [self._changed(state, methodcaller("apply_step", change, own)) for own in subsets]
-
-    def _changed(self, state: SpecState, change: Callable[[Any], None]) -> SpecState:
-        method = Method("what_if", Role.FAULT, None, (), change)
-        after = graph_of(self.instance).steps.python.step(method, state, {})
-        if after is None:
-            raise Undecided("the model does not allow such a fault")
-        return after
+        return [after for change in changes for after in _delayed(graph, state, change)] or [state]
 
     def _restarts(
         self, key: Key, state: SpecState, step: TakenStep

@@ -220,7 +220,7 @@ class Simulation:
                 yield Incident(step, start.last, end.last, served, serving, crashed_by(earlier))
 
     def _reachable_servers(self, state: SpecState) -> Nodes:
-        return names_of(ask(self.instance, state, lambda r: (r.serving() & r.up) - r.isolated))
+        return names_of(graph_of(self.instance).serving(state) - state["isolated"])
 
     @property
     def _explorer(self) -> Explorer:
@@ -300,8 +300,7 @@ class Simulation:
     def _serving(self, state: SpecState) -> list[list[Node]]:
         """Return the serving nodes, grouped by partition."""
         sides: dict[int, list[Node]] = {}
-        serving = ask(self.instance, state, lambda rules: rules.serving() & rules.up)
-        for node in sorted(serving, key=lambda node: node.index):
+        for node in sorted(graph_of(self.instance).serving(state), key=lambda node: node.index):
             sides.setdefault(state["partition"][node], []).append(node)
         return [*sides.values()]
 

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
 from quorate.spec.language import Disabled
-from quorate.spec.types import copied, frozen, has_type
+from quorate.spec.types import frozen, has_type
 
 type Key = tuple[object, ...]
 """The hashable values of the attributes that vary between states."""
@@ -21,11 +21,12 @@ class _OnFirstUse(NamedTuple):
     """A descriptor that copies an attribute from the state when a method first reads it."""
 
     name: str
+    copy: Callable[[Any], Any]
 
     def __get__(self, spec: Any, _: type) -> Any:
         if spec is None:
             return self
-        value = vars(spec)[self.name] = copied(spec.__state__[self.name])
+        value = vars(spec)[self.name] = self.copy(spec.__state__[self.name])
         return value
 
 
@@ -38,7 +39,7 @@ class _Recorder(Interpreter):
     @cached_property
     def _lazy_spec(self) -> type:
         spec = self.instance.spec
-        lazy = {a.name: _OnFirstUse(a.name) for a in self.instance.attributes}
+        lazy = {name: _OnFirstUse(name, copy) for name, copy in self.instance.copiers.items()}
         return type(spec.__name__, (spec,), {"__slots__": ("__state__",), **lazy})
 
     def _object(self, state: SpecState) -> Any:
@@ -58,9 +59,10 @@ class _Recorder(Interpreter):
             return None
         finally:
             self.used.update(own)
-        attributes = [a for a in self.instance.attributes if a.name in own]
-        if all(has_type(own[a.name], a.type, self.members) for a in attributes):
-            return {**state, **{a.name: own[a.name] for a in attributes}}
+        used = (a for a in self.instance.attributes if a.name in own)
+        changed = [a for a in used if own[a.name] != state[a.name]]
+        if all(has_type(own[a.name], a.type, self.members) for a in changed):
+            return {**state, **{a.name: own[a.name] for a in changed}}
         return Interpreter(self.instance)._next(method, state, run)  # This reports the error.
 
 

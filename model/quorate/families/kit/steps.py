@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Sized
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from itertools import accumulate, product
 from typing import Self
 
@@ -163,8 +164,16 @@ def follow[T](steps: Steps, start: T, take: Callable[[T, Step], T]) -> list[T]:
 
 def read_steps(steps: Iterable[Step | str], cluster: Cluster) -> list[TakenStep]:
     """Take the steps in turn, raising `StepError` for the first invalid or impossible one."""
+    given = steps_in(steps)
+    return [*_taken(given, cluster, (*map(id, given), id(cluster)))]
+
+
+@lru_cache(maxsize=4)
+def _taken(steps: Steps, cluster: Cluster, _ids: tuple[int, ...]) -> list[TakenStep]:
+    """One answer reads its steps many times. The cache needs the identities, because equal steps
+    and clusters can differ in what is not compared."""
     start = TakenStep.at_start(cluster)
-    return follow(steps_in(steps), start, lambda last, step: read_step(step, cluster, last.after))
+    return follow(steps, start, lambda last, step: read_step(step, cluster, last.after))
 
 
 def crashed_by(steps: Iterable[TakenStep]) -> Nodes:

@@ -243,7 +243,8 @@ def _table(model: Membership, voters: frozenset[str], *, witness: bool) -> VoteT
     )
 
 
-def members(names: Sequence[str], bits: Value) -> frozenset[str]:
+@lru_cache(maxsize=4096)
+def members(names: tuple[str, ...], bits: Value) -> frozenset[str]:
     """The names whose bit is set."""
     return frozenset(name for index, name in enumerate(names) if int(bits) >> index & 1)
 

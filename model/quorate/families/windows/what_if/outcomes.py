@@ -112,6 +112,11 @@ class Outcomes:
         seen = situation(self.script.membership, state)
         return replace(seen, quarantined=self.script.quarantined(state))
 
+    def _holder(self, key: Packed) -> str | None:
+        names, witness = self.script.state.names, self.script.state.witness
+        bits = self.script.runs.states[key][witness.holder.name] if witness else 0
+        return next(iter(members(names, bits)), None)
+
     def volumes_online(self, running: Running, stores: Collection[str] = ()) -> frozenset[bool]:
         """Whether the pool serves these `stores`, or else all its volumes. Both may be possible."""
         return self._pool.online(self.ends[running], stores) if self._pool else frozenset({True})
@@ -206,8 +211,8 @@ class Outcomes:
     def _needed_holder(self, before: Packed, key: Packed, end: Packed) -> Iterator[Choice]:
         """Name the witness's new holder, if the outcome is impossible with the old holder."""
         runs = self.script.runs
-        old, new = self.situation(before).holder, self.situation(key).holder
-        kept = [after for _, after in runs.following[before] if self.situation(after).holder == old]
+        old, new = self._holder(before), self._holder(key)
+        kept = [after for _, after in runs.following[before] if self._holder(after) == old]
         if new and kept and not any(self._possible[end] <= self._possible[k] for k in kept):
             when = self._when(self.script.step_at(runs.states[before]) + 1)
             answer = f"{self.names.node(new)} holds the witness {when}"
