@@ -78,6 +78,6 @@ def test_a_wrong_translation_is_reported_and_replaced_by_the_plain_search(checke
 
 
 def test_a_translation_that_cannot_be_compared_is_not_used(checked, monkeypatch):
-    monkeypatch.setattr(translations, "objection_to_search", lambda *_: NotCompared("drop", ""))
+    monkeypatch.setattr(translations, "objection_to", lambda *_, **__: NotCompared("drop", ""))
     result = checked()
     assert (result.answer.states, result.disagreement) == (ALL_STATES, "")

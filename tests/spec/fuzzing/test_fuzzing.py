@@ -176,7 +176,7 @@ def test_a_planted_bug_is_found(monkeypatch, plant_bug, kind, symptom):
     with monkeypatch.context() as patch:
         plant_bug(patch)
         # The comparison with CPython would withdraw a wrong proof before the fuzzer sees it.
-        patch.setattr("quorate.checker.specs.translations.objection_to", lambda *_: None)
+        patch.setattr("quorate.checker.specs.translations.objection_to", lambda *_, **__: None)
         with pytest.raises(MismatchError) as caught:
             fuzz(KINDS[kind], 300, fixed_seed=0, symptom=symptom, shrinks=False)
     assert Comparison(caught.value.source).mismatches == []

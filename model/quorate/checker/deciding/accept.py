@@ -87,38 +87,28 @@ def for_any_size(proof: AnySizeProof, engine: str) -> ProofFound:
 
 
 _OBJECTIONS = WeakKeyDictionary[Model, EvidenceError | None]()
+_OBJECTIONS_TO_SEARCH = WeakKeyDictionary[Model, EvidenceError | None]()
 
 
 def objection_to(
-    model: Model, on_work: Callable[[], object] = lambda: None
+    model: Model, on_work: Callable[[], object] = lambda: None, *, is_for_search: bool = False
 ) -> EvidenceError | None:
     """Compare a compiled spec with CPython, and return the reason to reject its proofs, if any.
 
+    A search in CPython relies on the compiler only for order and symmetry, so less is compared.
     The tests compare quorate's own specs, and CPython cannot run a spec without some of its guards.
     """
     if not isinstance(model, SpecModel | AnySizeSpecModel) or is_built_in(model.instance.spec):
         return None
+    known = _OBJECTIONS_TO_SEARCH if is_for_search and model not in _OBJECTIONS else _OBJECTIONS
     try:
-        if model not in _OBJECTIONS and not model.translation.spec.lacks_guards:
-            _OBJECTIONS[model] = _raised(compare, model.translation, on_work)
+        if model not in known and not model.translation.spec.lacks_guards:
+            translation = replace(model.translation, is_for_search=is_for_search)
+            known[model] = _raised(compare, translation, on_work)
     except Exception as error:
-        _OBJECTIONS[model] = _not_compared(error)
-    return _OBJECTIONS.get(model)
-
-
-def objection_to_search(
-    model: AnySizeSpecModel, on_work: Callable[[], object]
-) -> EvidenceError | None:
-    """Do the same for a slice on which only a search relies, so that no solver gets its system."""
-    try:
-        return _raised(compare, replace(model.translation, is_for_search=True), on_work)
-    except Exception as error:
-        return _not_compared(error)
-
-
-def _not_compared(error: Exception) -> EvidenceError:
-    reason = f"the compiled spec could not be compared with Python: {what_and_where(error)}"
-    return EvidenceError(reason)
+        reason = f"the compiled spec could not be compared with Python: {what_and_where(error)}"
+        known[model] = EvidenceError(reason)
+    return known.get(model)
 
 
 def by_exhaustion(search: Exhausted, tried: tuple[str, ...]) -> ProofFound:

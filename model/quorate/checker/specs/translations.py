@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.checker.claim import Claim
-from quorate.checker.deciding.accept import objection_to, objection_to_search
+from quorate.checker.deciding.accept import objection_to
 from quorate.checker.model import Model
 from quorate.checker.query import NeverHappens, ProofFound, Query
 from quorate.checker.results import MODEL, Result
@@ -40,14 +40,16 @@ class TranslationCheck:
         """Return the result, unless it is a proof about a model that fails the comparison."""
         if not isinstance(result.answer, ProofFound | NeverHappens):
             return self.noted(result)
+        is_for_search = isinstance(result.answer, ProofFound) and result.answer.states is not None
         with METER.refunding():
-            objection = self._remembered(objection_to(model, self.on_work))
+            objection = objection_to(model, self.on_work, is_for_search=is_for_search)
+        self._remembered(objection)
         return _withdrawn(result, str(objection)) if objection else result
 
     def confirms_slice(self, scenario: SpecScenario) -> bool:
         """Whether a search may rely on the slice of a spec for order and symmetry."""
         with METER.refunding():
-            objection = objection_to_search(scenario.ungrounded_model, self.on_work)
+            objection = objection_to(scenario.ungrounded_model, self.on_work, is_for_search=True)
         return self._remembered(objection) is None
 
     def _remembered(self, objection: EvidenceError | None) -> EvidenceError | None:
