@@ -22,9 +22,7 @@ from quorate.checker.query import QueryKind
 from quorate.checker.results import Mark, Result, Run
 from quorate.checker.selection import Selection, VariantSelection, is_called
 from quorate.checker.shared_causes import shared_causes
-from quorate.checker.spec_classes import load_class
 from quorate.checker.specs.files import Settings, Sizes
-from quorate.checker.specs.guards import unneeded_guards
 from quorate.checker.specs.solved_results import free_in
 from quorate.checker.status_only import STATUS_ONLY, status_only
 from quorate.checker.takeovers import Takeover
@@ -45,6 +43,8 @@ from quorate.workers.pool import keeping_workers
 from quorate.workers.processes import start_method
 lazy from quorate.analysis.fixes import first_fix
 lazy from quorate.analysis.specs.solve_for import with_conditions
+lazy from quorate.checker.spec_classes import load_class
+lazy from quorate.checker.specs.guards import unneeded_guards
 
 type Show = Callable[[str], object]
 """A callback that receives a progress line about once a second, and an empty line at the end."""

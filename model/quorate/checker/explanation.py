@@ -9,12 +9,6 @@ from typing import Any, Protocol, assert_never, runtime_checkable
 
 from quorate.checker.model import Context, Explanation, Model
 from quorate.drawing.heading import Heading as Heading  # noqa: PLC0414 - a public name
-from quorate.drawing.outline import (
-    END as END,  # noqa: PLC0414 - a public name
-    START as START,  # noqa: PLC0414 - a public name
-    Outline as Outline,  # noqa: PLC0414 - a public name
-    OutlineStep as OutlineStep,  # noqa: PLC0414 - a public name
-)
 from quorate.system import (
     Bits,
     Boolean,
@@ -28,6 +22,12 @@ from quorate.system import (
 )
 from quorate.text import capital, escaped, number_of, written
 lazy from quorate.drawing.chain import Link, chain_picture
+lazy from quorate.drawing.outline import (
+    END as END,  # noqa: PLC0414 - a public name
+    START as START,  # noqa: PLC0414 - a public name
+    Outline as Outline,  # noqa: PLC0414 - a public name
+    OutlineStep as OutlineStep,  # noqa: PLC0414 - a public name
+)
 
 """The maximum line length in the default diagram, in characters."""
 

@@ -14,7 +14,6 @@ from quorate.checker.interruptions import NO_TRIGGERS, Interruption, Tolerance
 from quorate.checker.model import Mutant, Scenario, Subject, SymmetryClass
 from quorate.checker.note_types import RENAMED_NOTES, Doubt, NoteType, doubts_of
 from quorate.checker.notes import Note, NoteKind, unread_note
-from quorate.checker.procedure import Procedure
 from quorate.checker.property_types import PropertyTypes
 from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
 from quorate.checker.snapshot import Snapshot
@@ -22,6 +21,7 @@ from quorate.checker.takeovers import Objectives, Takeover
 from quorate.errors import InputError, Place, input_arguments
 from quorate.files.folder import peek
 from quorate.system import Trace
+lazy from quorate.checker.procedure import Procedure
 
 HEAD = 16 * 1024
 """A family recognises a file by its name and this many characters."""

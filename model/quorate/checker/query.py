@@ -8,8 +8,8 @@ from functools import cached_property, lru_cache
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.failures import attempted
 from quorate.checker.model import Model, Mutant, Scenario
-from quorate.evidence.certificates.manifest import COVER
 from quorate.system import HoldsTo, Property, Refuted, Unknown
+lazy from quorate.evidence.certificates.manifest import COVER
 
 FAIR = "a step that stays possible is eventually taken (fairness)"
 """The fairness assumption of every liveness claim."""

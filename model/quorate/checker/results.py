@@ -8,17 +8,14 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, assert_never
 
-from quorate.checker.causes import causes, relax, replay_query
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.deciding.accept import by_equivalence
-from quorate.checker.explanation import Outline, explanation_of, outline_of
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.faults import Step
 from quorate.checker.model import Causes, Context, Explanation
 from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import Effect, Qualifier, qualifiers
 from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, QueryKind, SizesSearched
-from quorate.checker.trace_lines import trace_line
 from quorate.errors import (
     ALL_AS_EXPECTED,
     NOT_AS_EXPECTED,
@@ -29,6 +26,9 @@ from quorate.errors import (
 )
 from quorate.system import HoldsTo, Refuted, Trace, Unknown
 from quorate.text import enumerated, number_of
+lazy from quorate.checker.causes import causes, relax, replay_query
+lazy from quorate.checker.explanation import Outline, explanation_of, outline_of
+lazy from quorate.checker.trace_lines import trace_line
 
 IMPORTER = "importer"
 """The engine that is named for claims that are not decided because of an unmodelled setting."""

@@ -14,9 +14,9 @@ from quorate.checker.query import SHOWN_COVER, Query, QueryKind, queries_about
 from quorate.checker.results import IMPORTER, Result
 from quorate.checker.single_faults import divided
 from quorate.errors import InputError
-from quorate.evidence.certificates.manifest import COVER
 from quorate.system import Unknown
 from quorate.text import written
+lazy from quorate.evidence.certificates.manifest import COVER
 
 _MANY = re.compile(r"(?P<name>\S+) of (all )?\d+ groups")
 _UNKNOWN = re.compile(r"\d+ (claims|properties)( of (\d+ groups|(?P<group>.+)))?")

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from quorate.checker.causes import replay_query
 from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.fault_scope import FaultAction, FaultScope, Restrictable, with_scope
 from quorate.checker.faults import Step
@@ -12,6 +11,7 @@ from quorate.checker.property_types import fault_kind
 from quorate.checker.query import Query, QueryKind
 from quorate.errors import EvidenceError
 from quorate.system import Trace
+lazy from quorate.checker.causes import replay_query
 
 
 def fault_actions(claim: Claim) -> Sequence[FaultAction]:

@@ -16,7 +16,7 @@ from quorate.cli.streams import announce
 from quorate.errors import InputError, Place
 from quorate.report.findings import Report
 from quorate.report.formats import Formats
-from quorate.report.formats.annotations import annotations
+lazy from quorate.report.formats.annotations import annotations
 
 
 def with_formats(command: Callable[..., Any]) -> Callable[..., Any]:

@@ -28,7 +28,7 @@ from quorate.system import Bits, Definition, Formula, Term
 from quorate.system.connectives import And, Not, Or, equal, replaced
 from quorate.system.cpu_time import solved
 from quorate.system.transforms.bits import Application, Translation, together
-from quorate.system.transforms.small_sets import AmongFew
+lazy from quorate.system.transforms.small_sets import AmongFew
 
 
 class BitEncoder:

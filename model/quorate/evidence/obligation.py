@@ -9,8 +9,8 @@ from functools import cached_property
 from quorate.evidence.cores import SuggestedCores
 from quorate.system import Definition, Formula, Variable
 from quorate.system.counting.bit_laws import Use
-from quorate.system.smtlib import script
 from quorate.system.terms import identity
+lazy from quorate.system.smtlib import script
 
 SAT, UNSAT = "sat", "unsat"
 

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 
 from quorate.errors import EvidenceError
 from quorate.spec.debugger import states_of
-from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import MISSING, FairnessClass, Method
 from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState, SpecStep
 from quorate.spec.language import LIVENESS, Role
 from quorate.spec.types import UnsupportedType, exact, values_of
+lazy from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 
 _MOST_STARTS = 2000
 """A run does not say how `init` was called. If there are more ways, its start is not checked."""

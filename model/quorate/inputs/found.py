@@ -10,13 +10,13 @@ from typing import Any, NoReturn
 from quorate.checker.failures import as_bug
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.installed import families
-from quorate.checker.layout import Mappable
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.settings_files import named_after
 from quorate.errors import InputError, Place
 from quorate.files.folder import recording_reads
 from quorate.inputs.reading import read_found
 from quorate.text import LISTED, abridged, enumerated
+lazy from quorate.checker.layout import Mappable
 lazy from quorate.families.deployment.recognition import (
     COMPOSE,
     DatabaseFiles,

@@ -8,11 +8,11 @@ from pathlib import Path
 from quorate.checker.notes import UnreadLine
 from quorate.checker.settings_files import is_settings_file
 from quorate.families import BUILT_ON
-from quorate.families.deployment.footprint import companions_of, kustomized
-from quorate.families.deployment.relevance import terms_of_deployment
-from quorate.families.kit.unread_text import code_in, lines_in_file, terms_of
 from quorate.inputs.found import Found, database_of
 from quorate.inputs.paths import PROJECT_FILE
+lazy from quorate.families.deployment.footprint import companions_of, kustomized
+lazy from quorate.families.deployment.relevance import terms_of_deployment
+lazy from quorate.families.kit.unread_text import code_in, lines_in_file, terms_of
 
 _NOT_RUN = {".txt", ".log", ".out", ".csv", ".tsv"}
 """Outside a cluster's own folder, such a file is only a document."""

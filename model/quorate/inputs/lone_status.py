@@ -24,12 +24,12 @@ from quorate.families.deployment.recognition import (
     DatabaseFiles,
     all_below,
 )
-from quorate.families.deployment.relevance import TRIVIAL_COMMAND
 from quorate.families.kit.health.recognition import may_be_output
 from quorate.families.kit.recognition import recogniser_of
 from quorate.families.kit.terminal import Output, outputs_in, without_ssh
 from quorate.files.folder import peek
 from quorate.files.source import is_standard_input, shown
+lazy from quorate.families.deployment.relevance import TRIVIAL_COMMAND
 
 _MOST_FILES, _MOST_OUTPUTS = 50, 200
 _DATABASES = [own for own in map(recogniser_of, BUILT_IN) if isinstance(own, DatabaseFiles)][::-1]

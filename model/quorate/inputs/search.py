@@ -36,7 +36,6 @@ from quorate.errors import InputError, Place
 from quorate.families import BUILT_IN, BUILT_ON
 from quorate.families.deployment.ansible.recognition import is_playbook
 from quorate.families.deployment.compose.recognition import variants_among
-from quorate.families.deployment.footprint import companions_of
 from quorate.families.deployment.recognition import (
     MOST_FILES,
     DatabaseFiles,
@@ -59,6 +58,7 @@ from quorate.inputs.unclaimed import (
     objection,
     why_unchecked,
 )
+lazy from quorate.families.deployment.footprint import companions_of
 
 _TOOL_FOLDERS = {"roles", "molecule", "tests", "sample"}
 """The folders in which a deployment tool keeps its own templates and tests."""

@@ -9,7 +9,6 @@ from dataclasses import dataclass, replace
 from itertools import filterfalse
 from pathlib import Path
 
-from quorate.checker.candidates import is_inert
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.notes import UnreadLine, unread_note
 from quorate.checker.settings_files import has_settings, is_settings_file, named_after
@@ -27,6 +26,7 @@ from quorate.inputs.paths import (
     project_file_for,
 )
 from quorate.report.coverage import Gap
+lazy from quorate.checker.candidates import is_inert
 lazy from quorate.families.deployment.recognition import all_below
 lazy from quorate.inputs.influence import affected_by, is_own, lines_for
 lazy from quorate.inputs.listed import ADD_IT, anchor_of, is_declared_unchecked, listed, unlisted

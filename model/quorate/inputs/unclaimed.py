@@ -14,8 +14,6 @@ from quorate.checker.family import HEAD
 from quorate.checker.settings_files import is_settings_file
 from quorate.families import BUILT_IN, RECOGNISERS
 from quorate.families.deployment.ansible.recognition import is_playbook
-from quorate.families.deployment.damaged_files import why_damaged
-from quorate.families.deployment.footprint import kustomized
 from quorate.families.deployment.recognition import (
     PASTED,
     STATUS_PAGES,
@@ -29,6 +27,8 @@ from quorate.files.folder import peek
 from quorate.inputs.found import Found, database_of
 from quorate.inputs.influence import families_changed_by, lines_for
 from quorate.inputs.paths import project_file_for
+lazy from quorate.families.deployment.damaged_files import why_damaged
+lazy from quorate.families.deployment.footprint import kustomized
 
 MAY_CHANGE = "this file may change a cluster; check an export of the result"
 MAY_CONTINUE = (

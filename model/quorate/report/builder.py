@@ -23,14 +23,14 @@ from quorate.checker.results import Mark, Outcome, Result, exit_code
 from quorate.checker.single_faults import fault_in, restricted
 from quorate.checker.status_only import STATUS_ONLY, description_of
 from quorate.errors import NOT_AS_EXPECTED, STANDARD_INPUT, UNDECIDED, Place, worst_exit_code
-from quorate.report.boundary import OUT_OF_SCOPE, unread_files
 from quorate.report.excerpts import Vocabulary
 from quorate.report.findings import Finding, Report, tally
 from quorate.report.text import specs
-from quorate.report.text.notes import as_sentence, state_sentences, supplement_lines
 from quorate.report.text.results import FEW, Folded, is_shown_by, some
 from quorate.text import LISTED, abridged, capital, enumerated, escaped
 lazy from quorate.checker.advice import has_edits
+lazy from quorate.report.boundary import OUT_OF_SCOPE, unread_files
+lazy from quorate.report.text.notes import as_sentence, state_sentences, supplement_lines
 
 _OUTAGES = {Promised.QUORUM, Promised.SERVICE, Promised.SERVICE_GIVEN_QUORUM}
 _ANY_SETTINGS_FILE = "a settings file (--with)"

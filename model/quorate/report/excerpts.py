@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from quorate.checker.family import Loaded, Quotable
-from quorate.checker.layout import Mappable
 from quorate.errors import Place
 from quorate.files.folder import peek
 from quorate.text import escaped, without_credentials
+lazy from quorate.checker.layout import Mappable
 
 WITHHELD = "(The line is not shown, because it has text that could be a secret.)"
 

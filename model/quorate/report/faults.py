@@ -12,10 +12,10 @@ from quorate.checker.family import Loaded
 from quorate.checker.faults import Detail, Step
 from quorate.checker.layout import Layout, PlacedNode
 from quorate.errors import InputError
-from quorate.report.text.what_if import Simulator, WhatIf, WhatIfOutcome
 from quorate.report.topology import connections, hosts_of
 from quorate.text import written
 from quorate.workers.pool import NoResult, map_within
+lazy from quorate.report.text.what_if import Simulator, WhatIf, WhatIfOutcome
 
 LOSES_PATH = "an isolated node also loses its path to the {}"
 

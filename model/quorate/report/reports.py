@@ -11,7 +11,6 @@ from quorate.checker.claim import Expectation
 from quorate.checker.comparison import Differences
 from quorate.checker.family import Loaded
 from quorate.checker.installed import families
-from quorate.checker.layout import Placed, placement_of
 from quorate.checker.notes import Note, NoteKind, worst_first
 from quorate.checker.objectives import Estimate
 from quorate.checker.results import (
@@ -27,7 +26,6 @@ from quorate.checker.shared_causes import SharedCauses
 from quorate.checker.specs.solved_results import solution_json
 from quorate.checker.status_only import description_of
 from quorate.errors import NOT_USABLE, InputError, Place, worst_exit_code
-from quorate.report.boundary import unread_files
 from quorate.report.builder import ReportBuilder, check_exit_code
 from quorate.report.coverage import GAP_SCHEMA, Gap, coverage_exit_code, coverage_reports
 from quorate.report.findings import Report, report_schema
@@ -35,6 +33,8 @@ from quorate.report.text.results import summary
 from quorate.report.text.specs import are_of_specs
 from quorate.text import escaped
 lazy from quorate.checker.advice import Advice
+lazy from quorate.checker.layout import Placed, placement_of
+lazy from quorate.report.boundary import unread_files
 lazy from quorate.report.fixes import with_causes, with_fixes
 
 

@@ -26,7 +26,8 @@ import psutil
 from quorate.engines.contract import Remaining, Searcher
 from quorate.system import Always, Lemma, Proved, System, Unknown, Verdict
 from quorate.system.cpu_time import METER
-from quorate.system.serialization import (
+from quorate.workers.processes import cpu_seconds, tree_of
+lazy from quorate.system.serialization import (
     lemmas_data,
     lemmas_of,
     property_data,
@@ -34,7 +35,6 @@ from quorate.system.serialization import (
     system_data,
     system_of,
 )
-from quorate.workers.processes import cpu_seconds, tree_of
 
 LOG = logging.getLogger("quorate.engines")
 

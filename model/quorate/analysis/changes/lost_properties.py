@@ -17,7 +17,7 @@ from quorate.checker.single_faults import fault_in
 from quorate.checker.takeovers import Recovery
 from quorate.errors import Place
 from quorate.report.builder import ending
-from quorate.report.comparison import Regression
+lazy from quorate.report.comparison import Regression
 
 type Before = Literal["met", "unknown", "accepted", "holds", "limit", "warning", "fails", "absent"]
 After = Literal["holds", "limit", "warning", "accepted", "fails", "unknown", "absent"]

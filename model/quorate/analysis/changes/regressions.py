@@ -19,13 +19,13 @@ from quorate.checker.claim import Acceptance
 from quorate.checker.faults import Step
 from quorate.checker.results import Mark
 from quorate.errors import Place
-from quorate.report.comparison import Regression
 from quorate.report.design_cells import Cell
-from quorate.report.designs import REQUIREMENTS, Design
 from quorate.report.faults import Fate
 from quorate.report.impact import Impact
 from quorate.report.text.notes import as_sentence
 from quorate.report.text.results import some
+lazy from quorate.report.comparison import Regression
+lazy from quorate.report.designs import REQUIREMENTS, Design
 
 _HAZARDS = {
     Fate.SPLIT_BRAIN: "a split brain is now possible",

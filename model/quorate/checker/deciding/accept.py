@@ -12,16 +12,16 @@ from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, Query
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_checker import Exhausted
-from quorate.engines.spec_search.search import ENGINE as SEARCH
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.systems import StoredSystem
-from quorate.evidence.first_order import AnySizeProof
 from quorate.evidence.obligation import Discharged
 from quorate.evidence.proof_checker import InvariantChecker
 from quorate.evidence.replay import Replayer
-from quorate.evidence.translation.exploration import compare
 from quorate.spec.reading import is_built_in
 from quorate.system import Lemma, Property, Proved, Refuted, Sometimes, System, Unknown, Verdict
+lazy from quorate.engines.spec_search.search import ENGINE as SEARCH
+lazy from quorate.evidence.first_order import AnySizeProof
+lazy from quorate.evidence.translation.exploration import compare
 
 PROOF_CHECKER = "judge"
 

@@ -11,17 +11,9 @@ from typing import NoReturn
 
 from quorate.checker.deciding.clock import ALLOWANCE
 from quorate.checker.deciding.inferred import LemmaFinder, Safety, required_of_constants
-from quorate.engines.inference.cores import CoreFinder
 from quorate.engines.inference.search import ENGINE as INFERENCE
 from quorate.errors import EvidenceError
 from quorate.evidence.cores import SuggestedCores
-from quorate.evidence.first_order import (
-    AnySizeChecker,
-    AnySizeProof,
-    UndecidedObligation,
-    invariant_goals,
-)
-from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.spec.compiler import CompiledSpec
 from quorate.system import Unknown
 from quorate.system.cpu_time import countdown
@@ -29,6 +21,14 @@ from quorate.system.first_order.solver import Adviser, Solver, Undecided, Unsati
 from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Sizes, Term, not_
 from quorate.system.first_order.translation import UntranslatableError
 from quorate.system.first_order.windows import is_unbounded
+lazy from quorate.engines.inference.cores import CoreFinder
+lazy from quorate.evidence.first_order import (
+    AnySizeChecker,
+    AnySizeProof,
+    UndecidedObligation,
+    invariant_goals,
+)
+lazy from quorate.evidence.first_order_data import StoredFirstOrderSystem
 
 INDUCTION = "induction"
 

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from quorate.checker.causes import Relaxed, causes, relax, replay_query
 from quorate.checker.claim import Claim
 from quorate.checker.deciding.accept import by_generalisation
 from quorate.checker.failures import Failed, attempted
@@ -19,6 +18,7 @@ from quorate.checker.specs.hidden_conditions import with_hidden_conditions
 from quorate.checker.specs.solved_results import without_bad_conditions
 from quorate.checker.specs.translations import without_mistranslated
 from quorate.system import HoldsTo, Refuted, Trace, Unknown
+lazy from quorate.checker.causes import Relaxed, causes, relax, replay_query
 
 
 def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) -> list[Result]:

@@ -16,26 +16,26 @@ from quorate.checker.claim import Expectation
 from quorate.checker.deciding import strategies
 from quorate.checker.deciding.accept import for_any_size
 from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
-from quorate.checker.deciding.certify import manifest_path, statement
 from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.earlier import EarlierEvidence
-from quorate.checker.deciding.hints import Hint
 from quorate.checker.deciding.portfolio import ChoosesEngines, Engines
-from quorate.checker.deciding.trimming import trimmed
 from quorate.checker.failures import what_and_where
 from quorate.checker.model import Model
 from quorate.checker.query import NeverHappens, Query, QueryKind
 from quorate.checker.results import MODEL, MORE_TIME, TIMED_OUT, Result
-from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.translations import TranslationCheck, Withdrawn
 from quorate.errors import EvidenceError, FatalInputError, UnsupportedTermError
-from quorate.evidence.certificates.making import any_size_certificate, certificate
 from quorate.evidence.obligation import Discharged
-from quorate.evidence.translation.agreement import Disagreement
 from quorate.spec.compiler import NotCompiled
 from quorate.system import Property, Proved, Refuted, Sometimes, Unknown, Verdict
 from quorate.system.first_order.terms import Invariant, StepInvariant
+lazy from quorate.checker.deciding.certify import manifest_path, statement
+lazy from quorate.checker.deciding.hints import Hint
+lazy from quorate.checker.deciding.trimming import trimmed
+lazy from quorate.checker.specs.explicit_batch import ExplicitBatch
+lazy from quorate.evidence.certificates.making import any_size_certificate, certificate
+lazy from quorate.evidence.translation.agreement import Disagreement
 
 type Recall = Callable[[Checker, Property], Verdict]
 

@@ -12,15 +12,12 @@ from quorate.checker.deciding.portfolio import Engines
 from quorate.engines import induction
 from quorate.engines.arithmetic.lemmas import LemmaSearch
 from quorate.engines.arithmetic.slots import Slots
-from quorate.engines.arithmetic.templates import NumericVocabulary
 from quorate.engines.contract import Houdini, Remaining
 from quorate.engines.inference.atoms import axioms, constants, formulas
 from quorate.engines.inference.search import ENGINE, Inference
-from quorate.engines.inference.sets import reading_everything
 from quorate.errors import UnsupportedTermError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.language import Role
-from quorate.spec.printing import lemma_source
 from quorate.spec.reading import is_built_in
 from quorate.system import Always, EachStep, Lemma, Property, Proved, System, Unknown
 from quorate.system.cpu_time import countdown
@@ -37,6 +34,9 @@ from quorate.system.first_order.terms import (
     subterms,
 )
 from quorate.workers.race import announce
+lazy from quorate.engines.arithmetic.templates import NumericVocabulary
+lazy from quorate.engines.inference.sets import reading_everything
+lazy from quorate.spec.printing import lemma_source
 
 Safety = Invariant | StepInvariant
 

@@ -13,10 +13,10 @@ from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.size_search import SizeSearch
-from quorate.checker.specs.ungrounded_batch import UngroundedBatch
 from quorate.errors import EvidenceError
 from quorate.evidence.translation.agreement import Disagreement
 from quorate.system import Property, Refuted, Unknown, Verdict
+lazy from quorate.checker.specs.ungrounded_batch import UngroundedBatch
 
 
 class CompiledSpecDecider(SystemDecider):

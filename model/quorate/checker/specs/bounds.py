@@ -24,7 +24,6 @@ from quorate.checker.specs.model import SpecModel, compiled, sliced
 from quorate.checker.specs.other_sizes import SMALL_SIZES, AnySizeSpecModel, with_sizes
 from quorate.checker.specs.python_checker import PythonChecker
 from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
-from quorate.checker.specs.vacuity import why_vacuous
 from quorate.engines.spec_search.calls import NETWORK
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.language import ANY, LIVENESS
@@ -33,6 +32,7 @@ from quorate.spec.network import default_capacity, drops_copies, may_count_copie
 from quorate.spec.order.watching import separate_doubts
 from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
+lazy from quorate.checker.specs.vacuity import why_vacuous
 
 _LARGER = ((3, 60_000), (4, 10_000), (8, 5000), (64, 5000))
 """The capacities that are searched for a counterexample, each with its budget of calls."""

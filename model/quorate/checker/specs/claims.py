@@ -11,7 +11,6 @@ from urllib.parse import quote
 
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.model import Scenario
-from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.model import SpecModel
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
 from quorate.spec.instance import Method, SpecInstance, summary
@@ -22,6 +21,7 @@ from quorate.system import (
     Sometimes,
 )
 from quorate.text import agreeing, enumerated
+lazy from quorate.checker.specs.explanation import ShownMethod
 
 PROPERTIES = (Role.ALWAYS, Role.EACH_STEP, Role.SOMETIMES, *LIVENESS, Role.LEMMA)
 

@@ -21,8 +21,6 @@ from quorate.spec.debugger import (
     states_of,
 )
 from quorate.spec.diagrams.captions import captions, details, why_blocked
-from quorate.spec.diagrams.events import Event, changes_in, events
-from quorate.spec.diagrams.history import Anomaly, anomaly_in
 from quorate.spec.diagrams.processes import without_processes
 from quorate.spec.diagrams.waiting import repeated_call, row_number, timed_rows
 from quorate.spec.history import History
@@ -33,7 +31,9 @@ from quorate.spec.network import CAPACITY, default_capacity
 from quorate.spec.types import UnsupportedType
 from quorate.spec.values import call, changes, named_json, shown, to_itf
 from quorate.text import capital, enumerated, escaped, number_of
+lazy from quorate.spec.diagrams.events import Event, changes_in, events
 lazy from quorate.spec.diagrams.highlights import departures, faults, rows
+lazy from quorate.spec.diagrams.history import Anomaly, anomaly_in
 lazy from quorate.spec.diagrams.timeline import timeline
 lazy from quorate.spec.diagrams.trace import Story, Tag, picture
 

@@ -12,7 +12,6 @@ from functools import cache, cached_property, partial
 from quorate.checker.claim import Expectation
 from quorate.checker.deciding.accept import by_exhaustion, for_any_size
 from quorate.checker.deciding.any_size import AnySizeModel, AnySizeProver
-from quorate.checker.deciding.certify import manifest_path, statement
 from quorate.checker.deciding.clock import ALLOWANCE, Clock
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.model import Model
@@ -20,17 +19,12 @@ from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.claims import PropertyOf, claim_name
 from quorate.checker.specs.files import SpecScenario
-from quorate.checker.specs.induction import StepFinder
-from quorate.checker.specs.induction_report import describe
-from quorate.checker.specs.long_waits import refuted_after_waiting
 from quorate.checker.specs.model import SpecModel, for_some
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, refuted_in_few_rounds
 from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.translations import TranslationCheck, Withdrawn
-from quorate.engines.spec_search.search import ENGINE
 from quorate.errors import InputError
-from quorate.evidence.certificates.making import search_certificate
 from quorate.evidence.translation.agreement import Disagreement
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
@@ -39,6 +33,12 @@ from quorate.system import ActionKind, Refuted, Unknown
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order.terms import TRUE, Invariant, Sizes, or_
 from quorate.text import number_of
+lazy from quorate.checker.deciding.certify import manifest_path, statement
+lazy from quorate.checker.specs.induction import StepFinder
+lazy from quorate.checker.specs.induction_report import describe
+lazy from quorate.checker.specs.long_waits import refuted_after_waiting
+lazy from quorate.engines.spec_search.search import ENGINE
+lazy from quorate.evidence.certificates.making import search_certificate
 
 TURNS = ((0.7, 2.0), (4.0, math.inf))
 """The seconds that the symbolic engines and then the search get in each of their first turns."""

@@ -14,7 +14,6 @@ from quorate.checker.claim import Claim, Expectation, SideCondition
 from quorate.checker.failures import is_own
 from quorate.checker.model import Model
 from quorate.checker.specs.claims import PROPERTIES, claim_name, spec_claim
-from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.model import SpecModel, compiled, sliced
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_model import PythonModel
@@ -28,13 +27,14 @@ from quorate.spec.free_constants import FreeConstants
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError
 from quorate.spec.language import ANY, LIVENESS, Disabled, Each, Role, Size, Sort, Spec
-from quorate.spec.lengths import LengthBound, length_bounds
 from quorate.spec.network import default_capacity
 from quorate.spec.order import watch
 from quorate.spec.types import EnumType, IntType, UnsupportedType, frozen
 from quorate.system import expanded
 from quorate.system.first_order.terms import TRUE, Invariant, StepInvariant
 from quorate.text import enumerated
+lazy from quorate.checker.specs.explanation import ShownMethod
+lazy from quorate.spec.lengths import LengthBound, length_bounds
 lazy from quorate.spec.slips import refuse_slips
 
 MOST_MEMBERS = 256

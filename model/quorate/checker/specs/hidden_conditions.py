@@ -8,13 +8,8 @@ from functools import lru_cache
 
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.results import Result
-from quorate.checker.specs.clock_end import ticks_of, timing_of
-from quorate.checker.specs.explicit_batch import method_of
 from quorate.checker.specs.files import WHOLE_TICKS, SpecScenario
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
-from quorate.checker.specs.size_limits import size_limit
-from quorate.checker.specs.slotted_model import race_model
-from quorate.engines.arithmetic.races import RaceSearch
 from quorate.engines.arithmetic.steps import GaveUp
 from quorate.engines.inference.atoms import rewritten
 from quorate.errors import InputError
@@ -24,6 +19,11 @@ from quorate.spec.language import Role
 from quorate.system.cpu_time import countdown
 from quorate.system.first_order.grounding import TooLarge
 from quorate.system.first_order.terms import TRUE
+lazy from quorate.checker.specs.clock_end import ticks_of, timing_of
+lazy from quorate.checker.specs.explicit_batch import method_of
+lazy from quorate.checker.specs.size_limits import size_limit
+lazy from quorate.checker.specs.slotted_model import race_model
+lazy from quorate.engines.arithmetic.races import RaceSearch
 
 _SHORT_RACE, _LONG_RACE, _SECONDS = 5, 8, 4.0
 

@@ -13,12 +13,10 @@ import z3
 from quorate.checker.deciding.inferred import LemmaFinder, OneSize, Safety
 from quorate.checker.deciding.portfolio import Engines
 from quorate.checker.model import Context, Explanation
-from quorate.checker.specs.explanation import ShownMethod, explain
 from quorate.checker.specs.python_model import PythonModel, is_python_trace
 from quorate.errors import EvidenceError, InputError, Place, UnsupportedTermError
 from quorate.evidence import spec_replay
 from quorate.evidence.replay import first_state
-from quorate.evidence.translation.agreement import Disagreement, Translation
 from quorate.spec.compiler import (
     CompiledSpec,
     NotCompiled,
@@ -49,6 +47,8 @@ from quorate.system import (
 )
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.grounding import Grounding, TooLarge, ground
+lazy from quorate.checker.specs.explanation import ShownMethod, explain
+lazy from quorate.evidence.translation.agreement import Disagreement, Translation
 
 _MOST_FAIR = 64
 

@@ -8,12 +8,9 @@ from functools import cached_property
 from quorate.checker.deciding.any_size import AnySizeModel
 from quorate.checker.deciding.inferred import Safety
 from quorate.checker.model import Context, Explanation
-from quorate.checker.specs.induction import LARGEST_SIZE
 from quorate.checker.specs.python_checker import PythonChecker
 from quorate.checker.specs.python_model import PythonModel
-from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError
-from quorate.evidence.translation.agreement import Translation
 from quorate.spec.compiler import CompiledSpec, NotCompiled
 from quorate.spec.compiler.blockers import blocker_for
 from quorate.spec.compiler.slicing import Slice
@@ -23,6 +20,9 @@ from quorate.spec.interpreter import SpecError
 from quorate.spec.language import OrderedSort
 from quorate.system import Refuted, Trace
 from quorate.system.first_order.solver import Solver, Unsatisfiable
+lazy from quorate.checker.specs.induction import LARGEST_SIZE
+lazy from quorate.engines.spec_search.search import Found
+lazy from quorate.evidence.translation.agreement import Translation
 
 SMALL_SIZES = range(1, 7)
 _SIZE = "size of "

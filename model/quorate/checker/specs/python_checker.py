@@ -9,14 +9,9 @@ import psutil
 
 from quorate.checker.specs.model import sliced
 from quorate.checker.specs.python_model import PythonModel, why_unbounded
-from quorate.checker.specs.short_timers import stretched, with_short_timers
-from quorate.checker.specs.walking import TOO_DEEP, Walker, keeps_growing
-from quorate.engines.spec_search.calls import NETWORK
-from quorate.engines.spec_search.search import ENGINE, Found, Search
 from quorate.errors import EvidenceError, InputError
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.history import HISTORY, History
-from quorate.spec.history_summaries import reader_of_history
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecError
 from quorate.spec.language import LIVENESS, OrderedSort
@@ -27,6 +22,11 @@ from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
 from quorate.text import enumerated
 from quorate.workers.race import announce
+lazy from quorate.checker.specs.short_timers import stretched, with_short_timers
+lazy from quorate.checker.specs.walking import TOO_DEEP, Walker, keeps_growing
+lazy from quorate.engines.spec_search.calls import NETWORK
+lazy from quorate.engines.spec_search.search import ENGINE, Found, Search
+lazy from quorate.spec.history_summaries import reader_of_history
 
 MOST_MEGABYTES = 4000
 BEFORE_COMPILING = 3000

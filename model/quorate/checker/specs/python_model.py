@@ -9,16 +9,12 @@ from typing import NoReturn
 
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.constant_values import allowed_values
-from quorate.checker.specs.explanation import ShownMethod, explain
-from quorate.engines.spec_search.calls import Call
 from quorate.engines.spec_search.outside import watchdog
-from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence import spec_replay
 from quorate.spec.choices import parameters_in, picks_in, sort_key
 from quorate.spec.compiler.slicing import Slice
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER, states_of
-from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import MISSING, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
 from quorate.spec.language import LIVENESS, Role
@@ -27,6 +23,10 @@ from quorate.spec.sampling import count
 from quorate.spec.types import UnsupportedType, exact, values_of
 from quorate.spec.values import call
 from quorate.system import Step, Trace
+lazy from quorate.checker.specs.explanation import ShownMethod, explain
+lazy from quorate.engines.spec_search.calls import Call
+lazy from quorate.engines.spec_search.search import Found
+lazy from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 
 MOST_CHOICES, MOST_STARTS = 100_000, 300_000
 """Limits on the values of one method's parameters, and on the candidates for an initial state."""

@@ -10,10 +10,10 @@ from quorate.checker.query import NeverHappens, ProofFound, Query
 from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.files import SpecScenario
 from quorate.errors import EvidenceError
-from quorate.evidence.translation.agreement import Disagreement
 from quorate.spec.instance import SpecInstance
 from quorate.system import HoldsTo, Unknown
 from quorate.system.cpu_time import METER
+lazy from quorate.evidence.translation.agreement import Disagreement
 
 
 @dataclass(frozen=True)

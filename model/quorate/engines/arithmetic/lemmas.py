@@ -16,7 +16,6 @@ import z3
 
 from quorate.engines.arithmetic.slots import SLOT
 from quorate.engines.arithmetic.steps import GaveUp, Steps, model_of, scope_of
-from quorate.engines.arithmetic.templates import MOST_PREMISES, Candidates, NumericVocabulary
 from quorate.engines.contract import Remaining
 from quorate.engines.inference.atoms import axioms, formulas_of
 from quorate.system import Formula
@@ -26,6 +25,7 @@ from quorate.system.first_order.evaluation import Scope, rows, successor
 from quorate.system.first_order.grounding import TooLarge
 from quorate.system.first_order.small_counts import uncounted
 from quorate.system.first_order.terms import Interpretation, Invariant, StepInvariant, Term
+lazy from quorate.engines.arithmetic.templates import MOST_PREMISES, Candidates, NumericVocabulary
 
 type Goal = Term | StepInvariant
 

@@ -8,10 +8,10 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from quorate.engines.inference.atoms import Atom, Cube, Vocabulary, inner, total_orders
-from quorate.engines.inference.ballots import Ballots
-from quorate.engines.inference.quorums import Quorums, Shape
 from quorate.engines.inference.samples import Samples
 from quorate.system.first_order import terms as fo
+lazy from quorate.engines.inference.ballots import Ballots
+lazy from quorate.engines.inference.quorums import Quorums, Shape
 
 SHAPES = (
     ((1, 1, 1), (2, 2, 2), (2, 2, 3), (3, 3, 2), (4, 4, 2), (3, 5, 2)),

@@ -8,10 +8,10 @@ from itertools import chain
 from operator import or_
 from random import Random
 
-from quorate.engines.aig import FALSE, TRUE, Aig, Gate, Signal
 from quorate.engines.inference.atoms import Atom, Cube
-from quorate.engines.inference.instance import Instance, State, Step
 from quorate.system.first_order.terms import Domain, Members, Numbers
+lazy from quorate.engines.aig import FALSE, TRUE, Aig, Gate, Signal
+lazy from quorate.engines.inference.instance import Instance, State, Step
 
 type Lanes = int
 type Values = dict[Signal, Lanes]

@@ -23,12 +23,8 @@ from quorate.engines.inference.atoms import (
     formulas_of,
     violation,
 )
-from quorate.engines.inference.instance import Instance, OutOfTime, State, TooLarge, is_wide
 from quorate.engines.inference.layers import SHAPES, Layer, layers_and_guesses
-from quorate.engines.inference.quorums import Quorums, Shape
 from quorate.engines.inference.samples import Lanes, Samples, Simulator
-from quorate.engines.inference.separation import Separator
-from quorate.engines.inference.solver import Solver
 from quorate.system.first_order.small_counts import uncounted
 from quorate.system.first_order.terms import (
     Domain,
@@ -41,6 +37,10 @@ from quorate.system.first_order.terms import (
     Term,
     subterms,
 )
+lazy from quorate.engines.inference.instance import Instance, OutOfTime, State, TooLarge, is_wide
+lazy from quorate.engines.inference.quorums import Quorums, Shape
+lazy from quorate.engines.inference.separation import Separator
+lazy from quorate.engines.inference.solver import Solver
 
 ENGINE = "inference"
 

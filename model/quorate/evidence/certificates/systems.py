@@ -12,11 +12,14 @@ import z3
 from quorate.errors import EvidenceError
 from quorate.evidence import invariants, liveness
 from quorate.evidence.certificates.texts import json_object, json_text
-from quorate.evidence.first_order_data import FORMAT as FIRST_ORDER_FORMAT, StoredFirstOrderSystem
 from quorate.evidence.obligation import Discharged, Exemption, Obligation
 from quorate.evidence.wellformed import WellFormed
 from quorate.system import Always, Ceases, EachStep, LeadsTo, Lemma, Property, System
-from quorate.system.serialization import system_data, system_of
+lazy from quorate.evidence.first_order_data import (
+    FORMAT as FIRST_ORDER_FORMAT,
+    StoredFirstOrderSystem,
+)
+lazy from quorate.system.serialization import system_data, system_of
 
 
 @dataclass(frozen=True)

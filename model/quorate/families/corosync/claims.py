@@ -14,7 +14,6 @@ from quorate.errors import Place
 from quorate.evidence.replay import first_state
 from quorate.families.corosync import model, proof, spec
 from quorate.families.corosync.config import Cluster
-from quorate.families.corosync.explanation import explain
 from quorate.families.corosync.model import QuorumProblem
 from quorate.families.corosync.property_types import PROPERTIES
 from quorate.families.corosync.what_if.steps import Event, read_steps, why_open, why_rings_are_open
@@ -27,6 +26,7 @@ from quorate.spec.interpreter import SpecRun
 from quorate.system import Always, Property, Refuted, Step, System, Trace, Unknown
 from quorate.system.evaluate import evaluator
 from quorate.system.interpreter import Interpreter
+lazy from quorate.families.corosync.explanation import explain
 
 SPLIT_BRAIN = Topic(
     "Is split brain ruled out, unless an operator lowers expected votes?",

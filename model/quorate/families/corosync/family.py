@@ -23,7 +23,6 @@ from quorate.checker.notes import Note
 from quorate.checker.procedure import CatchUp, Procedure
 from quorate.checker.property_types import fault_kind
 from quorate.checker.takeovers import Takeover
-from quorate.checker.trace_lines import Replayed
 from quorate.errors import Place
 from quorate.families.corosync import claims as quorum
 from quorate.families.corosync.config import Cluster
@@ -46,17 +45,18 @@ from quorate.families.kit.family import ClusterFamily
 from quorate.families.kit.fix_places import best_place
 from quorate.families.kit.promises import Faults, Promise, promised
 from quorate.families.kit.service_outcomes import service_claim
-from quorate.families.kit.supplement import Table
 from quorate.families.kit.takeovers import NO_DATA, answered, takeovers
 from quorate.families.kit.timers import Timer
 from quorate.report.text.notes import NOT_VALIDATED
-from quorate.report.text.reproduction import Reproduction
 from quorate.report.text.what_if import WhatIf
 from quorate.text import LISTED, abridged, enumerated, written
+lazy from quorate.checker.trace_lines import Replayed
 lazy from quorate.families.corosync.advice import quorum_edits, ride_out_edits, shorter_timers
 lazy from quorate.families.corosync.reproduction.partial import play
 lazy from quorate.families.corosync.reproduction.playback import prepared
 lazy from quorate.families.corosync.what_if.answer import what_if
+lazy from quorate.families.kit.supplement import Table
+lazy from quorate.report.text.reproduction import Reproduction
 
 _RECOVERY = "comes-back-after-crash"
 _MOST_SIMULATED = 8

@@ -13,8 +13,8 @@ from quorate.families.corosync.forms import (
     shows_votes,
     texts_in,
 )
-from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.kit.recognition import BuiltInFiles
+lazy from quorate.families.corosync.saved_statuses import saved_statuses
 
 
 class CorosyncFiles(BuiltInFiles):

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import ClassVar
 
 from quorate.checker.family import ConfigFile
-from quorate.checker.listing import own_names
 from quorate.families.deployment.sources import MOST_TEXTS, Source, entry_points, source_of, sources
 from quorate.families.kit.recognition import BuiltInFiles
 from quorate.files.folder import peek
+lazy from quorate.checker.listing import own_names
 
 MOST_FILES, MOST_LEVELS = 500, 12
 COMPOSE = "compose"

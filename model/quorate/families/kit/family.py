@@ -21,7 +21,6 @@ from quorate.families.kit.interruptions import with_short_detection
 from quorate.families.kit.names import refuse_credentials
 from quorate.families.kit.quotable import SETTINGS_FILE
 from quorate.families.kit.required_properties import missing_properties
-from quorate.families.kit.scenario import SpecScenario
 from quorate.families.kit.separation import separations
 from quorate.families.kit.service_outcomes import SimulatedScenario
 from quorate.families.kit.timers import Timer, TimerRule, unusual_timers
@@ -29,6 +28,7 @@ from quorate.files.source import shown
 from quorate.spec.reading import is_built_in
 lazy from quorate.families.kit.availability import availability
 lazy from quorate.families.kit.layout import layout_of, states_of
+lazy from quorate.families.kit.scenario import SpecScenario
 lazy from quorate.families.kit.takeovers import further_takeovers, takeovers
 lazy from quorate.report.text.availability import Availability
 

@@ -6,8 +6,8 @@ from dataclasses import fields, is_dataclass
 from difflib import get_close_matches
 
 from quorate.errors import InputError, Place
-from quorate.families.kit.origin import shortened
 from quorate.text import MASK, masked, written
+lazy from quorate.families.kit.origin import shortened
 
 _COMPARED = 60
 """Longer words are not compared; they are not typing errors."""

@@ -9,7 +9,6 @@ from quorate.checker.claim import Acceptance, Claim, Expectation, Topic
 from quorate.checker.family import Waiver
 from quorate.checker.faults import Step, Steps, any_fault, steps_in
 from quorate.errors import Place
-from quorate.families.kit.accepted_faults import suggested_keys
 from quorate.families.kit.cluster import (
     DEFAULT_PROMISES,
     FAULTS,
@@ -21,6 +20,7 @@ from quorate.families.kit.cluster import (
 from quorate.families.kit.stored import optional
 from quorate.naming import slug
 from quorate.text import enumerated, escaped, written
+lazy from quorate.families.kit.accepted_faults import suggested_keys
 
 _ONE: Mapping[Fault, str] = {
     "crash": "a node crash",

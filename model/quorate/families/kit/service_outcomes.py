@@ -10,14 +10,11 @@ from functools import cached_property, lru_cache
 from typing import Any, ClassVar
 
 from quorate.checker.claim import Claim, Topic
-from quorate.checker.explanation import Outline, OutlineStep, heading, outline_data
 from quorate.checker.family import Loaded
 from quorate.checker.faults import Detail, Step, Steps
 from quorate.checker.installed import family_named
 from quorate.checker.model import Context
 from quorate.errors import InputError
-from quorate.families.kit.outcome_picture import event_of
-from quorate.report.text.what_if import Service, Simulator, WhatIf, WhatIfOutcome
 from quorate.system import (
     Action,
     ActionKind,
@@ -31,6 +28,9 @@ from quorate.system import (
 )
 from quorate.system.connectives import And, Not, Or
 from quorate.text import written
+lazy from quorate.checker.explanation import Outline, OutlineStep, heading, outline_data
+lazy from quorate.families.kit.outcome_picture import event_of
+lazy from quorate.report.text.what_if import Service, Simulator, WhatIf, WhatIfOutcome
 
 MOST_SEQUENCES = 1200
 _TOO_MANY = (

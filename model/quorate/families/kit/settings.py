@@ -18,10 +18,10 @@ from typing import Any, Literal
 from quorate.checker.claim import Claim
 from quorate.checker.property_types import is_covered
 from quorate.errors import Place
-from quorate.families.kit.origin import shortened
 from quorate.families.kit.stored import optional, unstored_place
 from quorate.families.kit.value_types import TEXT, AddNote, ValueType
 from quorate.text import escaped
+lazy from quorate.families.kit.origin import shortened
 
 type Version = tuple[int, ...]
 """A program version, which is empty if the files do not show it."""

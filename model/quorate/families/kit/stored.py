@@ -10,8 +10,8 @@ from dataclasses import MISSING, field, fields, is_dataclass
 from types import UnionType
 from typing import Any, Literal, TypeAliasType, Union, get_args, get_origin
 
-from quorate.checker.trace_lines import SCENARIO_VERSION
 from quorate.errors import InputError
+lazy from quorate.checker.trace_lines import SCENARIO_VERSION
 
 VERSION = 2
 """The current format version. Data without a version has version 1."""

@@ -8,8 +8,8 @@ from typing import Any
 from quorate.errors import InputError, Place
 from quorate.families.kit.names import refuse_credentials
 from quorate.families.kit.origin import KeyPath, Origin, read_keys, written
-from quorate.families.kit.toml_mistakes import Stop, mistake
 from quorate.text import masked
+lazy from quorate.families.kit.toml_mistakes import Stop, mistake
 
 # The limits of a cluster file, which keep the time for reading it to a few seconds. They are far
 # above the largest cluster of Windows, with 64 nodes and 8,000 virtual machines.

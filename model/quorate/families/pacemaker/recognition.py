@@ -16,10 +16,10 @@ from quorate.families.corosync.forms import (
     telling_text,
     texts_in,
 )
-from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.kit.health.recognition import is_backup, shows_health
 from quorate.families.kit.recognition import BuiltInFiles
 from quorate.files.folder import peek
+lazy from quorate.families.corosync.saved_statuses import saved_statuses
 
 type Form = Literal[
     "xml", "crm", "pcs", "sbd", "status", "commands", "corosync", "votes", "health", "drbd"

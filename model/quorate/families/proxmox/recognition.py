@@ -14,7 +14,6 @@ from quorate.families.corosync.forms import (
     shows_votes,
     telling_text,
 )
-from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.kit.recognition import BuiltInFiles
 from quorate.families.proxmox.readers.layout import (
     FILES,
@@ -29,6 +28,7 @@ from quorate.families.proxmox.readers.layout import (
     root_of,
     shows_state,
 )
+lazy from quorate.families.corosync.saved_statuses import saved_statuses
 lazy from quorate.families.proxmox.readers.folder import files_of
 
 

@@ -35,7 +35,6 @@ from quorate.families.windows.recovery.claims import (
     drills_on_request,
     recovery_claims_under,
 )
-from quorate.families.windows.recovery.model import RecoveryScenario
 from quorate.families.windows.required_steps import RoleInSteps, step_claims
 from quorate.families.windows.sequences import sequence_claims, side_conditions
 lazy from quorate.families.windows.groups.assumptions import Crashes
@@ -44,6 +43,7 @@ lazy from quorate.families.windows.groups.claims import (
     sites as site_catalogue,
 )
 lazy from quorate.families.windows.groups.scenario import GroupsScenario
+lazy from quorate.families.windows.recovery.model import RecoveryScenario
 
 
 def claims_about(

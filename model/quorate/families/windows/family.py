@@ -62,7 +62,6 @@ from quorate.families.windows.readers.hosted_witness import is_on_what_runs
 from quorate.families.windows.readers.native import parse_native
 from quorate.families.windows.readers.unmodelled import NO_CLUSTER
 from quorate.families.windows.readers.writing import comparable_text
-from quorate.families.windows.recovery import model as recovery
 from quorate.families.windows.symmetry import symmetry_class
 from quorate.families.windows.timers import timer_values
 from quorate.families.windows.topics import not_checked, remedies, with_topics
@@ -99,6 +98,7 @@ lazy from quorate.families.windows.membership.avoidable import avoidable_outage
 lazy from quorate.families.windows.procedure import procedure
 lazy from quorate.families.windows.readers.discovery import configs_in, described_together
 lazy from quorate.families.windows.readers.exports.reading import export_script
+lazy from quorate.families.windows.recovery import model as recovery
 lazy from quorate.families.windows.review.builder import WindowsReview
 lazy from quorate.families.windows.review.layout import layout_of, states_of
 lazy from quorate.families.windows.safeguards import safeguards, start_order

@@ -8,12 +8,12 @@ from pathlib import Path
 from quorate.checker.failures import what_and_where
 from quorate.checker.results import Result
 from quorate.errors import InputError
-from quorate.evidence.certificates import contents
 from quorate.files.outputs import CERTIFICATE
 from quorate.files.writing import refuse_unwritable_file, refuse_unwritable_folder
 from quorate.report.files.labels import Called, always
 from quorate.report.files.renderer import Render
 from quorate.report.reports import Checked, Written
+lazy from quorate.evidence.certificates import contents
 lazy from quorate.report.files.certificates import write_certificates
 lazy from quorate.report.files.pictures import Pictures
 

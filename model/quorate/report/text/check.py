@@ -13,8 +13,6 @@ from quorate.errors import Place
 from quorate.report.files.output import CERTIFICATES
 from quorate.report.reports import Checked, Written
 from quorate.report.text import summary
-from quorate.report.text.notes import note_line
-from quorate.report.text.placement import placement_lines
 from quorate.report.text.results import (
     Folded,
     also_lines,
@@ -29,6 +27,8 @@ from quorate.report.text.results import (
 )
 from quorate.report.text.table import flowing
 from quorate.text import escaped, number_of
+lazy from quorate.report.text.notes import note_line
+lazy from quorate.report.text.placement import placement_lines
 
 
 def lines(checked: Checked, *, quiet: bool = False) -> Iterator[str]:

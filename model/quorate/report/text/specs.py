@@ -9,16 +9,11 @@ from quorate.checker.notes import Note, NoteKind
 from quorate.checker.query import LeftUndecided, ProofFound, SizesSearched
 from quorate.checker.results import InductionCounterexample, Mark, Result
 from quorate.checker.specs.constant_values import allowed_values
-from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.files import WHOLE_TICKS, SpecScenario, sizes_in_words
 from quorate.checker.specs.model import SpecModel
-from quorate.checker.specs.observation import observed
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
 from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
-from quorate.checker.specs.short_timers import shortened
 from quorate.checker.specs.solved_results import free_in, is_solved, solution_remarks
-from quorate.checker.specs.stopped_clock import LONGEST_TIMER, stopping_fault
-from quorate.checker.specs.unreached_values import unreached_values
 from quorate.errors import Place, input_arguments
 from quorate.report.findings import Finding, Report
 from quorate.report.text.table import flowing
@@ -32,6 +27,11 @@ from quorate.spec.types import IntType
 from quorate.spec.values import call, spelling
 from quorate.system import HoldsTo, Refuted
 from quorate.text import enumerated, escaped, number_of
+lazy from quorate.checker.specs.explanation import ShownMethod
+lazy from quorate.checker.specs.observation import observed
+lazy from quorate.checker.specs.short_timers import shortened
+lazy from quorate.checker.specs.stopped_clock import LONGEST_TIMER, stopping_fault
+lazy from quorate.checker.specs.unreached_values import unreached_values
 
 _NOT_COMPILED = "Not compiled: "
 _MOST_STEPS = 8

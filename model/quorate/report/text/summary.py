@@ -9,7 +9,6 @@ from pathlib import Path
 
 from quorate.checker.results import Mark, Result
 from quorate.errors import Place, worst_exit_code
-from quorate.report.boundary import OUT_OF_SCOPE
 from quorate.report.findings import (
     NOTHING_CHECKED,
     Finding,
@@ -18,10 +17,11 @@ from quorate.report.findings import (
     tally,
 )
 from quorate.report.text import specs
-from quorate.report.text.notes import at_line, brief_caveat, remedy_lines
 from quorate.report.text.results import some
 from quorate.report.text.table import flowing, labelled
 from quorate.text import escaped, number_of, shell_word
+lazy from quorate.report.boundary import OUT_OF_SCOPE
+lazy from quorate.report.text.notes import at_line, brief_caveat, remedy_lines
 
 _MOST_FINDINGS, _MOST_COUNTEREXAMPLES, _MOST_STEPS = 10, 3, 12
 """The limits without -v. The first applies to each kind of finding."""

@@ -30,9 +30,9 @@ from quorate.system import (
 from quorate.system.connectives import And, Not, Or
 from quorate.system.counting.laws import Observed, Rule, violations
 from quorate.system.counting.sets import at_most_one, empty, has, some
-from quorate.system.counting.votes import number, total
 from quorate.system.cpu_time import solved
 from quorate.system.terms import TermNode
+lazy from quorate.system.counting.votes import number, total
 
 _AT_ONCE = 16
 _MOST_SETS = 5

@@ -16,17 +16,17 @@ from quorate.families.corosync import proof
 from quorate.families.corosync.advice import another_link
 from quorate.families.corosync.claims import MOST_FOR_ADDERS, QuorumModel
 from quorate.families.corosync.config import COROSYNC, QDEVICE, Cluster
-from quorate.families.corosync.explanation import listed
 from quorate.families.corosync.model import QuorumProblem, has_plain_votes
 from quorate.families.corosync.partial import spec
 from quorate.families.corosync.partial.config import Failover, PartialFault
-from quorate.families.corosync.partial.explanation import explain
 from quorate.families.corosync.property_types import PROPERTIES
 from quorate.families.corosync.what_if.steps import why_rings_are_open
 from quorate.families.kit.cluster import MOST_FAULTS
 from quorate.families.kit.scenario import SpecScenario
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun
+lazy from quorate.families.corosync.explanation import listed
+lazy from quorate.families.corosync.partial.explanation import explain
 
 SURVIVES_CUT, AFTER_FREEZE = "survives-cut", "no-dual-activity-after-freeze"
 _SOURCES = ("docs/faults.md",)

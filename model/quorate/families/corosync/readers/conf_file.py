@@ -31,9 +31,9 @@ from quorate.families.corosync.settings import SETTINGS, default
 from quorate.families.corosync.timers import MINOR_TIMERS, timer_values
 from quorate.families.kit.cluster import MOST_NODES
 from quorate.families.kit.names import bare
-from quorate.families.kit.origin import shortened
 from quorate.families.kit.settings import Harmless, Version, quoted_key
 from quorate.text import escaped
+lazy from quorate.families.kit.origin import shortened
 
 _LONGEST_LINE, _LONGEST_PATH, _MOST_NOTES = 510, 254, 20
 _REPEATED = ("totem.interface", "logging.logger_subsys")

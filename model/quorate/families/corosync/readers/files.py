@@ -34,7 +34,6 @@ from quorate.families.corosync.readers.status import (
     read_status,
     strange_line,
 )
-from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.corosync.settings import AGREEMENT
 from quorate.families.corosync.what_if.steps import read_steps
 from quorate.families.kit.agreement import member_names
@@ -50,11 +49,12 @@ from quorate.families.kit.health.recognition import (
 )
 from quorate.families.kit.health.symptoms import HealthOutput
 from quorate.families.kit.settings import Version
-from quorate.families.kit.supplement import KEYS, Table, supplemented
 from quorate.families.kit.terminal import Output, outputs_in, without_ssh
 from quorate.files.folder import read_text
 from quorate.files.source import shown
 from quorate.text import enumerated, written
+lazy from quorate.families.corosync.saved_statuses import saved_statuses
+lazy from quorate.families.kit.supplement import KEYS, Table, supplemented
 
 MOST_OUTPUTS = 20_000
 EMPTY_FILE = Output("", "", 1, "")

@@ -7,7 +7,6 @@ from dataclasses import replace
 from quorate.checker.snapshot import Snapshot, clause, line_of
 from quorate.errors import InputError, Place
 from quorate.families.corosync.forms import is_status
-from quorate.families.corosync.readers import status as quorum_status
 from quorate.families.kit.health import ceph
 from quorate.families.kit.health.attributes import fault_of
 from quorate.families.kit.health.configured import Configured
@@ -15,6 +14,7 @@ from quorate.families.kit.health.recognition import form_of_command, plain_text
 from quorate.families.kit.health.symptoms import HealthOutput
 from quorate.families.kit.terminal import Output
 from quorate.text import number_of
+lazy from quorate.families.corosync.readers import status as quorum_status
 
 NO_QUORUM = "this partition has no quorum"
 

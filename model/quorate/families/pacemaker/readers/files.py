@@ -45,8 +45,6 @@ from quorate.families.pacemaker.readers.pcs import parse_pcs, parse_pcs_parts
 from quorate.families.pacemaker.readers.replication import with_drbd_files
 from quorate.families.pacemaker.readers.sbd import read_sbd
 from quorate.families.pacemaker.readers.scripts.build import Build
-from quorate.families.pacemaker.readers.scripts.reading import read_scripts
-from quorate.families.pacemaker.readers.scripts.result import built_cib, built_corosync
 from quorate.families.pacemaker.readers.status import (
     Status,
     add_status,
@@ -68,6 +66,8 @@ from quorate.families.pacemaker.recognition import (
 from quorate.files.folder import read_text
 from quorate.files.source import Limit, shown
 from quorate.text import enumerated, written
+lazy from quorate.families.pacemaker.readers.scripts.reading import read_scripts
+lazy from quorate.families.pacemaker.readers.scripts.result import built_cib, built_corosync
 
 _MOST_NOTES = 100
 _ALL = "add the output of cibadmin --query, crm configure show or pcs config"

@@ -11,7 +11,6 @@ from quorate.families.corosync.readers.conf_file import qdevice_on
 from quorate.families.corosync.readers.health import Users, with_present_faults
 from quorate.families.kit.health.configured import Configured
 from quorate.families.kit.health.forms import Component
-from quorate.families.kit.supplement import Table
 from quorate.families.proxmox.config import UNLISTED, Config, Guest, NodeRule, ResourceRule, Storage
 from quorate.families.proxmox.property_types import PROPERTIES
 from quorate.families.proxmox.readers import ha
@@ -34,6 +33,7 @@ from quorate.families.proxmox.readers.syntax import File, Report, Section
 from quorate.families.proxmox.rules import members, with_dropped
 from quorate.files.source import shown
 from quorate.text import written
+lazy from quorate.families.kit.supplement import Table
 
 _GROWING = ("zfspool", "rbd", "cephfs", "nfs", "cifs", "glusterfs")
 """Replicas and thin disks need free space, whereas LVM or a LUN may be fully allocated."""

@@ -20,7 +20,6 @@ from quorate.families.corosync.forms import (
 from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.kit.empty_files import empty_files
 from quorate.families.kit.health.recognition import resembles_status
-from quorate.families.kit.supplement import Table
 from quorate.families.proxmox.config import MOST_GUESTS, Config
 from quorate.families.proxmox.readers.config import Sources, config_of
 from quorate.families.proxmox.readers.layout import (
@@ -44,6 +43,7 @@ from quorate.families.proxmox.readers.pasted import Shown
 from quorate.families.proxmox.readers.syntax import File, Report
 from quorate.files.source import shown
 from quorate.text import written
+lazy from quorate.families.kit.supplement import Table
 
 
 @dataclass

@@ -11,7 +11,6 @@ from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster, VoteTable
 from quorate.families.windows.membership.assumptions import UNLIMITED, Assumptions, in_words
 from quorate.families.windows.membership.dynamic_votes import Ballot, Earlier, Ranks
-from quorate.families.windows.membership.explanation.explanation import Explanation
 from quorate.families.windows.membership.impossible import lacking_labels
 from quorate.families.windows.membership.labels import ActionLabel, Halt, Miscounting, by_action
 from quorate.families.windows.membership.proof import lemmas, with_hints
@@ -23,6 +22,7 @@ from quorate.families.windows.membership.state import MembershipState
 from quorate.system import Definition, System, Trace, Value, Variable, traces
 from quorate.system.interpreter import steps_not_of
 from quorate.system.transforms.mutation import as_it_is
+lazy from quorate.families.windows.membership.explanation.explanation import Explanation
 
 
 @dataclass(frozen=True)

@@ -16,12 +16,12 @@ from quorate.families.windows.names import (
     COMMITS_WHILE_PATCHING,
     COMMITS_WITHOUT_SITE,
 )
-from quorate.families.windows.recovery.model import Recovery, RecoveryScenario, at_least
 from quorate.families.windows.recovery.state import PHASE, Phase
 from quorate.system import Always, Formula, Sometimes
 from quorate.system.connectives import And, Or
 from quorate.system.counting.sets import meets, some
 from quorate.text import enumerated, number_of, written
+lazy from quorate.families.windows.recovery.model import Recovery, RecoveryScenario, at_least
 
 _UNFAILED = (Phase.HEALTHY, Phase.SITE_LOST, Phase.FORCED, Phase.MOVED, Phase.ONLINE)
 

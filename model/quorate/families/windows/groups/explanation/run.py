@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise
 
-from quorate.checker.explanation import Heading, heading
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster, Group
 from quorate.families.windows.groups.labels import ActionLabel, Trait
 from quorate.families.windows.groups.situation import Event, GroupSituation, Moment, Situation
+lazy from quorate.checker.explanation import Heading, heading
 
 
 @dataclass(frozen=True)

@@ -17,13 +17,13 @@ from quorate.families.windows.membership.claims.claimed_cluster import (
 from quorate.families.windows.membership.claims.names import ClaimName
 from quorate.families.windows.membership.claims.properties import MAJORITY, no_split_brain
 from quorate.families.windows.membership.explanation.violations import Violation
-from quorate.families.windows.membership.simulation.pool_states import PoolStates
-from quorate.families.windows.membership.simulation.script import UNNUMBERED, Script
 from quorate.families.windows.versions import assumed_of_votes
 from quorate.system import Always, Sometimes
 from quorate.system.connectives import And, Not, Or
 from quorate.system.counting.sets import some
 from quorate.text import written
+lazy from quorate.families.windows.membership.simulation.pool_states import PoolStates
+lazy from quorate.families.windows.membership.simulation.script import UNNUMBERED, Script
 
 
 @dataclass(frozen=True)

@@ -3,13 +3,13 @@
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from quorate.checker.explanation import Heading, heading
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.membership.assumptions import Assumptions
 from quorate.families.windows.membership.labels import Miscounting
 from quorate.families.windows.membership.situation import Moment, Situation
 from quorate.families.windows.names import ClusterNames
+lazy from quorate.checker.explanation import Heading, heading
 
 
 @dataclass(frozen=True)
