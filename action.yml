@@ -18,22 +18,26 @@ runs:
       with:
         python-version: "3.15"
         update-environment: false
+    # The job's own Python stays in place, so these steps must say where ours has its library.
     - name: Install quorate
       shell: bash
       run: |
-        "$PYTHON" -m venv "$RUNNER_TEMP/quorate"
+        export LD_LIBRARY_PATH="${INTERPRETER%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+        "$INTERPRETER" -m venv "$RUNNER_TEMP/quorate"
         "$RUNNER_TEMP/quorate/bin/python" -m pip install --quiet "$GITHUB_ACTION_PATH"
       env:
-        PYTHON: ${{ steps.python.outputs.python-path }}
+        INTERPRETER: ${{ steps.python.outputs.python-path }}
     - name: Check and compare
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       run: |
+        export LD_LIBRARY_PATH="${INTERPRETER%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         export PATH="$RUNNER_TEMP/quorate/bin:$PATH"
         make -f "${MAKEFILE:-$GITHUB_ACTION_PATH/model/quorate/analysis/repository/Makefile}" verify
       env:
         BASE: ${{ inputs.base }}
         MAKEFILE: ${{ inputs.makefile }}
+        INTERPRETER: ${{ steps.python.outputs.python-path }}
     - name: Write the job summary
       if: ${{ !cancelled() }}
       shell: bash

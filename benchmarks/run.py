@@ -17,6 +17,7 @@ from benchmarks.timing import ROOT, Arguments, machine, quorate, timed, write_fi
 from benchmarks.workloads import CLUSTERS, shipping_files
 
 _API = "import sys, quorate; sys.exit(quorate.check(sys.argv[1]).exit_code)"
+_TRACE = ROOT / "tests" / "testdata" / "releases" / "8c3f4235" / "single-pool-trace.txt"
 _PYTEST = ("-m", "pytest", "-p", "no:cacheprovider", "-c", "/dev/null")
 
 type Features = dict[str, Arguments]
@@ -82,10 +83,11 @@ def columns(folder: Path, seed: int) -> Iterator[Column]:
     yield Column("a spec", [_of_spec(folder / f"spec {n}", n, steps, seed) for n, steps in sizes])
 
 
-def without_input(folder: Path) -> Features:
+def of_one_size(folder: Path) -> Features:
     return {
         "`--help`": quorate("--help"),
         "`init`": quorate("init", "hyper-v", "-o", folder / "hyper-v.toml"),
+        "`show`": quorate("show", _TRACE),
         "`explain`": quorate("explain", "no-split-brain"),
         "`export-script`": quorate("export-script", "windows"),
         "`schema`": quorate("schema", "cluster"),
@@ -105,11 +107,11 @@ def figures(folder: Path, only: str, seed: int) -> str:
     rows += [[name, *(own.get(title, "") for title in titles)] for name, own in cells.items()]
     others = (
         f"{name} {timed(arguments).wall:.1f}"
-        for name, arguments in without_input(folder).items()
+        for name, arguments in of_one_size(folder).items()
         if only in name
     )
     table = "".join(f"| {' | '.join(row)} |\n" for row in rows)
-    return f"{table}\nWithout an input: {', '.join(others)}.\n\nSeed {seed}, {machine(1)}"
+    return f"{table}\nThe other commands: {', '.join(others)}.\n\nSeed {seed}, {machine(1)}"
 
 
 def main() -> None:

@@ -78,8 +78,7 @@ def test_an_accepted_warning_is_printed_and_counted_apart(tmp_path, golden):
     [line] = [line for line in lines if "[tie-breaker-off]" in line]
     golden(line)
     assert "proved, 1 accepted finding." in lines[-1]
-    [alert] = json.loads((tmp_path / "s").read_text(encoding="utf-8"))["runs"][0]["results"]
-    assert alert["suppressions"][0]["justification"] == "we know"
+    assert json.loads((tmp_path / "s").read_text(encoding="utf-8"))["runs"][0]["results"] == []
     assert "Reason: we know" in (tmp_path / "m").read_text(encoding="utf-8")
 
 

@@ -17,7 +17,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import quote
 
-from quorate.checker.notes import Note, NoteKind
+from quorate.checker.notes import NoteKind
 from quorate.checker.query import Query
 from quorate.checker.results import Mark, Result
 from quorate.errors import NOT_USABLE, Place
@@ -130,7 +130,9 @@ def _rule(name: str, short: str, full: str, help_text: str) -> dict[str, Any]:
 
 
 def _results(report: Report, identities: Sequence[str]) -> Iterator[dict[str, Any]]:
-    """Yield the alerts of a report, given an identity for each of its subjects."""
+    """Yield the alerts of a report, given an identity for each of its subjects.
+
+    An accepted finding is left out, because GitHub opens an alert even for a suppressed result."""
     fingerprints: dict[Query, str] = {}
     for identity, (_, _, results) in zip(identities, subjects(report), strict=True):
         titles = numbered(result.query.stored_title for result in results)
@@ -147,7 +149,8 @@ def _results(report: Report, identities: Sequence[str]) -> Iterator[dict[str, An
             name, _ = _NOTE_RULES[note.severity]
             digest = _digest(identities[0], name, note.place.key, note.text)
             alert |= {"ruleId": name, "partialFingerprints": {"remark/v1": digest}}
-            yield {**alert, "properties": {"note": note.id}, **_suppression(note)}
+            if not note.accepted:
+                yield {**alert, "properties": {"note": note.id}}
         elif finding.regression:
             digest = _digest(*finding.regression)
             yield {**alert, "ruleId": _CHANGE_RULE, "partialFingerprints": {"change/v1": digest}}
@@ -159,7 +162,8 @@ def _results(report: Report, identities: Sequence[str]) -> Iterator[dict[str, An
             continue
         # Each requirement has its own alert, so that dismissing one cannot hide another.
         required = [r for r in finding.results if r.mark in {Mark.FAIL, Mark.UNKNOWN}]
-        for result in required if required or note else finding.results[:1]:
+        shown = required if required or note else finding.results[:1]
+        for result in (result for result in shown if not result.accepted):
             locations = _locations(report.place_of(result) or finding.place, result.title)
             yield {
                 **alert,
@@ -167,17 +171,7 @@ def _results(report: Report, identities: Sequence[str]) -> Iterator[dict[str, An
                 "locations": locations,
                 "partialFingerprints": {"question/v1": fingerprints[result.query]},
                 **_code_flow(result, locations),
-                **_suppression(result),
             }
-
-
-def _suppression(result: Result | Note) -> dict[str, Any]:
-    suppression = {
-        "kind": "inSource",
-        "status": "accepted",
-        "justification": inert(result.accepted),
-    }
-    return {"suppressions": [suppression]} if result.accepted else {}
 
 
 def _code_flow(result: Result, locations: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
