@@ -38,7 +38,6 @@ def _common(path: Path, changed: Path, output: Path) -> Features:
         "pytest plugin": (*_PYTEST, path),
         "`check -o`": quorate("check", path, "-o", output / "check"),
         "`recheck`": quorate("recheck", output / "check"),
-        "`verify`": quorate("verify", path),
         "`compare`": quorate("compare", path, changed),
         "`review`": quorate("review", path, "-o", output / "review"),
     }
@@ -63,6 +62,7 @@ def _of_spec(folder: Path, managers: int, steps: int, seed: int) -> Features:
     shipping_files(folder, steps, Random(seed))
     (spec := folder / "two_phase.py").write_text(text, encoding="utf-8")
     return _common(spec, spec, folder) | {
+        "`verify`": quorate("verify", spec),
         "`simulate`": quorate("simulate", spec, "-q", f"--runs={steps}", f"--seed={seed}"),
         "`graph`": quorate("graph", spec),
         "`export`": quorate("export", spec, "--to=tla", "-o", folder / "tla"),
