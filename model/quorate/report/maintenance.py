@@ -15,11 +15,11 @@ from quorate.errors import InputError
 from quorate.report.faults import single_faults
 from quorate.report.text.what_if import Simulator, WhatIf
 from quorate.report.topology import Host, hosts_of
-from quorate.workers.pool import NoResult, map_within
+from quorate.workers.pool import NoResult, keeping_workers, map_within
 
 POOL = "the storage pool"
 _TIMEOUTS = 5
-"""All questions together may use this many times the CPU time that is allowed for one."""
+"""Each round of questions may use this many times the CPU time that is allowed for one."""
 _OUT_OF_TIME = NoResult(f"the time limit was reached; {MORE_TIME}")
 
 
@@ -126,12 +126,14 @@ class Planner:
         faults = (f for f in single_faults(self.layout) if f.kind == "link" or not f.is_partial)
         # "split A" and "split B" can have the same sides, but differ in who reaches the witness.
         further = steps_in(dict.fromkeys(f.step for f in faults if f.single.kind != "shutdown"))
-        plans = {host.name: self._plan(host) for host in hosts_of(self.layout)}
-        # The costs come first, because the time limit may end the questions.
-        questions = [steps for out, back in plans.values() for steps in _stages(out, back)]
-        questions += ((fault,) for fault in further)
-        questions += ((*out, fault) for out, _ in plans.values() for fault in further)
-        effects = self._effects(questions)
+        effects: dict[Steps, Effect] = {}
+        with keeping_workers():
+            plans = self._plans(effects)
+            # The costs come first, because the time limit may end the questions.
+            questions = [steps for out, back in plans.values() for steps in _stages(out, back)]
+            questions += ((fault,) for fault in further)
+            questions += ((*out, fault) for out, _ in plans.values() for fault in further)
+            effects |= self._effects([steps for steps in questions if steps not in effects])
         for host in hosts_of(self.layout):
             out, back = plans[host.name]
             while_out = effects[out]
@@ -149,17 +151,23 @@ class Planner:
             moves = [name for name in leaving if while_out.hosts.get(name)]
             yield NodeOut(host, out, back, moves, cost, exposures)
 
-    def _plan(self, host: Host) -> tuple[Steps, Steps]:
-        """Return the steps that take a node out, and those that bring it back."""
-        name = host.name
-        drain, resume = self.procedure.drain.get(name, ()), self.procedure.resume.get(name, ())
-        if self.now and drain and not self.effect(drain).is_possible:
-            drain = resume = ()  # The node is drained already, or down.
-        out = (*drain, Step.of("shutdown", [name]))
-        if any(nodes & host.names for nodes in self.effect(out).hosts.values()):
-            # The shutdown waits for a service that cannot move, until the node is switched off.
-            out = (*out, Step.of("crash", [name]))
-        return out, (Step.of("start", [name]), *resume)
+    def _plans(self, effects: dict[Steps, Effect]) -> dict[str, tuple[Steps, Steps]]:
+        """Return the steps that take each node out and bring it back, and add their `effects`."""
+        hosts, procedure, plans = hosts_of(self.layout), self.procedure, {}
+        if self.now:
+            effects |= self._effects([*filter(None, procedure.drain.values())])
+        for name in (host.name for host in hosts):
+            drain, resume = procedure.drain.get(name, ()), procedure.resume.get(name, ())
+            if drain in effects and not effects[drain].is_possible:
+                drain = resume = ()  # The node is drained already, or down.
+            plans[name] = (*drain, Step.of("shutdown", [name])), (Step.of("start", [name]), *resume)
+        effects |= self._effects([out for out, _ in plans.values()])
+        for host in hosts:
+            out, back = plans[host.name]
+            if any(nodes & host.names for nodes in effects[out].hosts.values()):
+                # The shutdown waits for a service that cannot move, until the node is switched off.
+                plans[host.name] = (*out, Step.of("crash", [host.name])), back
+        return plans
 
     def _effects(self, questions: Sequence[Steps]) -> dict[Steps, Effect]:
         processes, seconds = self.limits.processes, self.limits.seconds
