@@ -98,7 +98,7 @@ CLUSTERS = {
     "Proxmox VE": Workload(_proxmox, (4, 40), "guests", "pve1", ("restart ", "restart 1")),
     "Pacemaker": Workload(_pacemaker, (2, 20), "groups", "n1", ("home0 site0 ", "home0 site0 -")),
     "etcd": Workload(_etcd, (3, 7), "hosts", "h1", ("2379, false", "2379, true")),
-    "Patroni": Workload(_patroni, (3, 7), "hosts", "h1", ("loop_wait: 10", "loop_wait: 5")),
+    "Patroni": Workload(_patroni, (3, 5), "hosts", "h1", ("loop_wait: 10", "loop_wait: 5")),
     "Sentinel": Workload(_sentinel, (3, 7), "hosts", "192.0.2.1", ("max-lag ", "max-lag 1")),
 }
 

@@ -24,7 +24,8 @@ from quorate.spec.interpreter import Interpreter, SpecState
 from quorate.spec.language import Role
 from quorate.spec.types import frozen
 
-_MOST_REMEMBERED, _MOST_ANSWERS = 15_000, 50_000
+_MOST_REMEMBERED, _MOST_ANSWERS = 60_000, 200_000
+"""These take about 350 MB. One answer about five Patroni hosts needs a quarter of the first."""
 
 type _States = dict[Key, SpecState]
 
