@@ -272,3 +272,11 @@ def test_the_review_has_the_same_table(example, name):
     _, section = unescape(page).split('<h2 id="maintenance">')
     sentences = [text for row in plan.rows for text in (row.nodes, row.cost, *row.exposures)]
     assert all(text in section for text in [*sentences, plan.requirement, plan.order])
+
+
+def test_the_time_limit_also_covers_taking_the_nodes_out(example, monkeypatch):
+    asked, effect = [], Planner.effect
+    monkeypatch.setattr("quorate.report.maintenance.map_within", lambda *_: {})
+    monkeypatch.setattr(Planner, "effect", lambda p, steps: asked.append(steps) or effect(p, steps))
+    assert quorate.maintenance(example("corosync-three-nodes")).exit_code == 3
+    assert asked == [()]
