@@ -15,10 +15,10 @@ from urllib.parse import quote
 
 from quorate.analysis.check import Show, ignore, with_fix
 from quorate.checker.acceptances import with_accepted_notes
-from quorate.checker.causes import replay_query
 from quorate.checker.cross_check import cross_checked
-from quorate.checker.deciding.shared_answers import in_any_names
+from quorate.checker.deciding.shared_answers import SharedAnswers, in_any_names
 from quorate.checker.deciding.solve import solve
+from quorate.checker.deciding.symmetry import ALIKE
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
 from quorate.checker.installed import families
@@ -232,16 +232,8 @@ class _FleetQueries:
         return {"selections": self.selections}
 
     def queries(self) -> Sequence[Query]:
-        return list(self.owners)
-
-    @cached_property
-    def owners(self) -> Mapping[Query, int]:
-        """The queries that are decided, each with the index of the first cluster that needs it."""
-        owners: dict[Query, int] = {}
-        for index, representatives in enumerate(self.representatives):
-            for query in representatives.values():
-                owners.setdefault(query, index)
-        return owners
+        """The queries that are decided."""
+        return [*{query: None for own in self.representatives for query in own.values()}]
 
     @cached_property
     def representatives(self) -> Sequence[Mapping[Query, Query]]:
@@ -271,9 +263,8 @@ def _decide(
         for query in queries:
             needed_by.setdefault(query, []).append(index)
     known: dict[Query, Result] = {}
-    runs: dict[Query, tuple[str, str]] = {}
 
-    def claims(index: int, report: Report) -> Iterator[AuditedClaim]:
+    def claims(report: Report) -> Iterator[AuditedClaim]:
         for result in report.results:
             finding = report.finding_of(result)
             claim = AuditedClaim(
@@ -287,20 +278,14 @@ def _decide(
                 is_refuted=result.verdict == "refuted",
             )
             if result.counterexample is not None and result.outcome is not Outcome.AS_EXPECTED:
-                decided = fleet.representatives[index][result.query]
-                if decided not in runs:
-                    runs[decided] = _run(known[decided])
-                text, line = runs[decided]
-                other = (
-                    "" if fleet.owners[decided] == index else members[fleet.owners[decided]].file
-                )
-                claim = replace(claim, run=text, line=line, in_names_of=other)
+                text, line = _run(result)
+                claim = replace(claim, run=text, line=line)
             yield claim
 
     @cache
     def completed(index: int) -> Sequence[Result]:
         pairs = fleet.representatives[index].items()
-        return members[index].selection.completed(known[other].answering(q) for q, other in pairs)
+        return members[index].selection.completed(_answer(q, known[other]) for q, other in pairs)
 
     def audited(index: int) -> tuple[_Member, AuditedCluster, bool]:
         member = members[index]
@@ -316,7 +301,7 @@ def _decide(
             report.name,
             report.description,
             tuple(map(_note, report.notes)),
-            tuple(claims(index, report)),
+            tuple(claims(report)),
             facts=_facts(checked),
             warnings=tuple(finding.text for finding in report.by_cause.marked(Mark.WARNING)),
             family=member.loaded.family.name,
@@ -346,6 +331,14 @@ def _decide(
     yield from map(audited, postponed)
 
 
+def _answer(query: Query, known: Result) -> Result:
+    """Only a counterexample is shown, so no other trace is worth renaming."""
+    if known.counterexample is None or known.query == query:
+        return known.answering(query)
+    unknown = Unknown("the counterexample for an equivalent cluster does not carry over", ALIKE)
+    return SharedAnswers([known]).get(query) or Result(query, unknown, 0.0, {})
+
+
 def _accepts_any_fault(result: Result) -> bool:
     return bool(result.accepted and not result.claim.fault and fault_actions(result.claim))
 
@@ -372,15 +365,10 @@ def _note(note: Note) -> str:
 
 
 def _without_causes(result: Result) -> Result:
-    """Skip the search for a counterexample's causes, which would take as long as the whole audit.
-
-    A trace that was found for another cluster is explained only if it is valid for this cluster.
-    """
-    trace = result.counterexample
-    if trace is None or result.mark in {Mark.LIMIT, Mark.NOTE}:
+    """Skip the search for a counterexample's causes, which would take as long as the audit."""
+    if result.counterexample is None or result.mark in {Mark.LIMIT, Mark.NOTE}:
         return result
-    is_valid = result.decided_as is None or attempted(replay_query, result.query, trace) is None
-    return replace(result, because=Causes((), ())) if is_valid else result
+    return replace(result, because=Causes((), ()))
 
 
 def _run(result: Result) -> tuple[str, str]:

@@ -680,7 +680,12 @@ JSON_KEYS = (
         "How the compiled spec differs from Python. Only an explicit search can then prove it.",
         lambda r: bool(r.disagreement),
     ),
-    JsonKey("lemmas", TEXTS, lambda r: list(getattr(r.answer, "lemmas", ()))),
+    JsonKey(
+        "lemmas",
+        TEXTS,
+        lambda r: list(getattr(r.answer, "lemmas", ())),
+        "The lemmas of the proof, unless it was found for another cluster or revision.",
+    ),
     JsonKey(
         "inferred_lemmas",
         TEXTS,

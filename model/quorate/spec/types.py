@@ -5,6 +5,7 @@ import dataclasses
 import enum
 import functools
 import itertools
+import operator
 import types
 import typing
 from collections import OrderedDict, deque
@@ -442,13 +443,13 @@ def added_to(before: Any, value: Any) -> Any:
     cls = type(value)
     if cls is not type(before) or cls not in (list, set, dict) or len(value) < _LONG:
         return value
+    # Only the same objects are known to be of the type, since 1.0 equals 1.
     if cls is list:
-        return value[len(before) :] if value[: len(before)] == before else value
+        return value[len(before) :] if all(map(operator.is_, value, before)) else value
+    known = set(map(id, before))
     if cls is set:
-        return value - before
-    return {
-        key: item for key, item in value.items() if key not in before or before[key] is not item
-    }
+        return {item for item in value if id(item) not in known}
+    return {k: item for k, item in value.items() if id(k) not in known or before[k] is not item}
 
 
 def _is_fixed(value: Any) -> bool:

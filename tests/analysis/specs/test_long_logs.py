@@ -1,6 +1,7 @@
 """A step checks only what a long container has gained, and must still notice every mistake."""
 
 import json
+import re
 from dataclasses import dataclass
 
 import pytest
@@ -47,6 +48,18 @@ class Growing(q.Spec):
         self.rows[0].append("text")
 
     @q.action
+    def overwrite_with_float(self) -> None:
+        self.log[0] = Entry(0.0)
+
+    @q.action
+    def swap_in_float(self) -> None:
+        self.seen = self.seen - {0} | {0.0}
+
+    @q.action
+    def use_float_key(self) -> None:
+        self.places[0.0] = self.places.pop(0)
+
+    @q.action
     def rewrite(self) -> None:
         self.log[0] = Entry(-1)
 
@@ -73,7 +86,7 @@ def test_a_long_log_is_allowed(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "action", ["append_text", "overwrite_with_text", "add_text", "map_to_text", "nest_text"]
+    "action", [name for name in vars(Growing) if re.search("text|float", name)]
 )
 def test_a_late_value_of_the_wrong_type_is_not_allowed(tmp_path, action):
     replay = replayed(tmp_path, action)

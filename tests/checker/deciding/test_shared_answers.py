@@ -1,8 +1,10 @@
 """Answers are reused between configurations only where the system and the property are the same."""
 
+import json
 import re
 from collections import defaultdict
 from itertools import islice
+from pathlib import Path
 from random import Random
 
 import pytest
@@ -68,6 +70,8 @@ def test_a_renamed_cluster_gets_the_same_verdicts_and_traces_of_its_own(tmp_path
     assert first[0].claim.subject != second[0].claim.subject
     assert [result.verdict for result in second] == [result.verdict for result in first]
     assert len(asked) - at_first < at_first / 2
+    lemmas = [lemma for result in second for lemma in getattr(result.answer, "lemmas", ())]
+    assert not re.search(rf"({NAMES[name]})\b", " ".join(lemmas))
     for result in (result for result in second if result.trace is not None):
         model = result.query.model()
         Replayer(model.system).replay_refutation(result.trace, result.query.asks(model))
@@ -112,3 +116,17 @@ def test_a_repository_asks_about_one_of_the_clusters_that_differ_only_in_names(t
     report = q.check(with_project(tmp_path, 3))
     assert [checked.exit_code for checked in report.reports] == [0, 0, 0]
     assert len({query.claim.subject for query in asked}) == 1
+
+
+@pytest.mark.parametrize("name", ["sql-no-witness", "proxmox-one-replica", "etcd-two-zones"])
+def test_an_audit_shows_each_counterexample_in_the_names_of_its_cluster(tmp_path, name):
+    (fleet := tmp_path / "fleet").mkdir()
+    example(fleet / "a", name)
+    example(fleet / "b", name, NAMES[name])
+    audit = quorate("audit", fleet, "-o", tmp_path / "audit", "--json")
+    [renamed] = [one for one in json.loads(audit.stdout) if Path(one["file"]).parts[0] == "b"]
+    refuted = [claim for claim in renamed["claims"] if claim["run"]]
+    assert refuted
+    for text in (t for c in refuted for t in (c["run"], quorate("show", c["line"]).stdout)):
+        assert re.search(rf"({NAMES[name]})x", text)
+        assert not re.search(rf"({NAMES[name]})\b", text)

@@ -29,6 +29,8 @@ class SharedAnswers:
         if known is None:
             return None
         answer = by_equivalence(query, known.query, known.answer)
+        if isinstance(answer, ProofFound) and known.claim.subject != query.claim.subject:
+            answer = replace(answer, lemmas=())  # They may be named after the other's nodes.
         if isinstance(answer, Refuted) and (own := _symmetry_class(query)):
             trace = attempted(own.renamed, answer.trace, _symmetry_class(known.query))
             if isinstance(trace, Failed):

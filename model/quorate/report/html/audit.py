@@ -46,9 +46,8 @@ class ClusterStanding(enum.Enum):
 @dataclass(frozen=True)
 class AuditedClaim:
     """A claim about a cluster and its result. `reason` says why it was not decided. If it was
-    refuted unexpectedly, there is the text of the `run` and the `line` that replays it. The run may
-    use the names of another cluster; `in_names_of` is the file of that one. `problem` says what
-    goes wrong, in the names of this cluster. `label` is its mark."""
+    refuted unexpectedly, there is the text of the `run` and the `line` that replays it. `problem`
+    says what goes wrong, and `label` is its mark."""
 
     title: str
     sentence: str
@@ -57,7 +56,6 @@ class AuditedClaim:
     reason: str = ""
     run: str = ""
     line: str = ""
-    in_names_of: str = ""
     problem: str = ""
     is_refuted: bool = False
     label: str = Mark.PASS.value
@@ -208,9 +206,10 @@ def audited_schema() -> dict[str, Any]:
     outcome = {"enum": [outcome.value for outcome in Outcome]}
     claim = dict.fromkeys(("title", "sentence", "verdict", "reason", "run", "line"), TEXT)
     cluster = dict.fromkeys(("file", "name", "described", "objection"), TEXT)
-    # Results of earlier releases lack the optional keys.
+    # Results of earlier releases lack the optional keys, except in_names_of, which only they have.
     items = object_schema(
-        {**claim, "in_names_of": TEXT, "outcome": outcome},
+        {**claim, "outcome": outcome},
+        in_names_of=TEXT,
         problem=TEXT,
         label=TEXT,
         is_refuted={"type": "boolean"},
