@@ -206,7 +206,7 @@ def test_an_audit_into_a_stored_folder_rewrites_it_and_exits_with_4(files):
     run = quorate("audit", "fleet", "-o", "audit", "--json")
     assert run.returncode == 4, run.stdout + run.stderr
     assert json.loads(run.stdout) == read_json(files / "audit" / "audit.json")
-    assert not released - keys(json.loads(run.stdout))
+    assert released - keys(json.loads(run.stdout)) == {".claims.in_names_of"}
     assert "Single" in (files / "audit" / "index.html").read_text(encoding="utf-8")
 
 
@@ -407,7 +407,10 @@ def test_junit_names_and_sarif_fingerprints_are_kept(files, name):
     assert errors <= alerts(result for result in current if result["level"] == "error")
     assert all(result["partialFingerprints"] for result in current)
     assert alerts(current) <= alerts(released["sarif"])
-    for result in released["sarif"]:
+    # An accepted finding no longer raises an alert.
+    accepted = {"project": "survives-site(1)", "unread-lines": "note-warning"}.get(name)
+    assert accepted not in [result["ruleId"] for result in current]
+    for result in (result for result in released["sarif"] if result["ruleId"] != accepted):
         if "primaryLocationLineHash" in result["partialFingerprints"]:
             assert result["partialFingerprints"] in [one["partialFingerprints"] for one in current]
 
