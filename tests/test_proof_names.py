@@ -8,6 +8,7 @@ import pytest
 
 from quorate.checker.claim_files import load_claims
 from quorate.errors import InputError, QuorateError
+from quorate.spec.siblings import importing_from
 from tests.sweeping import one_in
 
 PROOFS = Path(__file__).parents[1] / "proofs"
@@ -16,7 +17,8 @@ PROOFS = Path(__file__).parents[1] / "proofs"
 def queries(tree, file):
     """Return the expected verdict of each claim and of each of its mutants."""
     scope = {"__file__": str(file)}
-    exec(compile(tree, file, "exec"), scope)
+    with importing_from(file.parent):
+        exec(compile(tree, file, "exec"), scope)
     return {
         (claim.scenario, claim.title, mutant): claim.expectation
         for claim in scope["CLAIMS"]
