@@ -11,7 +11,8 @@ import pytest
 
 import quorate as q
 from benchmarks.clusters import machines_file
-from benchmarks.repositories import with_project
+from benchmarks.databases import written
+from benchmarks.repositories import corosync_conf, with_project
 from quorate.checker.deciding.shared_answers import SharedAnswers, in_any_names
 from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.local import LocalProcesses
@@ -130,3 +131,14 @@ def test_an_audit_shows_each_counterexample_in_the_names_of_its_cluster(tmp_path
     for text in (t for c in refuted for t in (c["run"], quorate("show", c["line"]).stdout)):
         assert re.search(rf"({NAMES[name]})x", text)
         assert not re.search(rf"({NAMES[name]})\b", text)
+
+
+def test_an_accepted_fault_is_not_taken_for_that_of_another_node_in_the_same_place(tmp_path):
+    """In both clusters, the first node has most of the votes, and the crash of n1 is accepted."""
+    accept = '[[accept]]\nproperty = "survives-crash(1)"\nfault = "crash n1"\nreason = "known"\n'
+    conf = corosync_conf("n").replace("nodeid: 1", "nodeid: 1\nquorum_votes: 3")
+    swapped = conf.replace("n1", "first").replace("n2", "n1").replace("first", "n2")
+    for name, text in (("a", conf), ("b", swapped)):
+        settings = f"survives.crash = 1\nsurvives.isolation = 0\n{accept}"
+        written(tmp_path / name, {"corosync.conf": text, "corosync.with.toml": settings})
+    assert [report.exit_code for report in q.check(tmp_path, fixes=False).reports] == [0, 1]

@@ -209,7 +209,9 @@ class SpecScenario:
         search = (claim.depth_bound, claim.path, claim.shown_along, self.adders)
         faults = None
         if isinstance(self, Restrictable) and (scope := self.fault_scope):
-            faults = (scope.excludes, scope.choices(self.fault_actions()))
+            # The choices name their members, so the places of these names matter.
+            members = tuple(self.instance.members.values())
+            faults = (scope.excludes, scope.choices(self.fault_actions()), members)
         # A plugin's model may use more of its problem than the instance, such as the names.
         problem = _at_places(self.problem) if is_built_in(type(self)) else self.problem
         system = (type(self), problem, self.restrictions, faults)
