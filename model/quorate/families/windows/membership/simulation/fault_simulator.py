@@ -9,6 +9,8 @@ whether it depends.
 import enum
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
+from heapq import nsmallest
+from itertools import chain, filterfalse
 
 from quorate.families.windows.config import Cluster, Exposure
 from quorate.families.windows.membership.assumptions import Assumptions, CommittedBy
@@ -108,14 +110,21 @@ class FaultSimulator:
         `NOTHING_LEFT` if one of them cannot happen."""
         return _impact(map(self._goes_on, self._after_all(first, *then)))
 
-    def _after_all(self, first: Incident, *then: Incident, at_once: bool = False) -> list[Trace]:
-        """The runs in which the cluster goes on until the last incident."""
-        runs = list(self._after_first(first))
-        for incident in then:
-            going = [run for run in runs if self._goes_on(run)]
-            ready = going if at_once else self._done_by_itself(going)
-            runs = [led for run in ready for led in self._after_incident(run, incident)]
-        return runs
+    def _after_all(self, first: Incident, *then: Incident) -> Iterable[Trace]:
+        """The runs in which the cluster goes on until the last incident. There can be millions."""
+        if not then:
+            return self._after_first(first)
+        ready = self._ready(first, *then[:-1], at_once=False)
+        return (led for run in ready for led in self._after_incident(run, then[-1]))
+
+    def _ready(self, first: Incident, *then: Incident, at_once: bool) -> Sequence[Trace]:
+        """The runs in which the cluster survives these incidents, and may meet another."""
+        runs: Iterable[Trace] = self._after_first(first)
+        if then:
+            earlier = self._ready(first, *then[:-1], at_once=at_once)
+            runs = (led for run in earlier for led in self._after_incident(run, then[-1]))
+        going = [*filter(self._goes_on, runs)]
+        return going if at_once else self._done_by_itself(going)
 
     def lost(self, first: Incident, second: Incident | None = None) -> frozenset[Lost]:
         """Which nodes the cluster may have lost, if it goes on after one incident or two."""
@@ -148,9 +157,14 @@ class FaultSimulator:
     def stopping(self, first: Incident, *then: Incident, at_once: bool = False) -> Trace | None:
         """A shortest run in which the cluster stops after the last incident and not before; None if
         there is none."""
-        runs = self._after_all(first, *then, at_once=at_once)
-        stopped = [run for run in runs if not self._goes_on(run)]
-        return min(stopped, key=lambda run: len(run.steps), default=None)
+        if not then:
+            return min(filterfalse(self._goes_on, self._after_first(first)), key=len, default=None)
+        shortest = list[Trace]()
+        for run in self._ready(first, *then[:-1], at_once=at_once):
+            if all(len(run) + 1 < len(found) for found in shortest):
+                stopped = filterfalse(self._goes_on, self._after_incident(run, then[-1]))
+                shortest = nsmallest(1, chain(shortest, stopped), key=len)
+        return next(iter(shortest), None)
 
     def refused(self, stop: OneNode, *before: Incident) -> frozenset[bool]:
         """Whether the cluster refuses this planned stop after `before`, once it has settled: in
