@@ -36,7 +36,6 @@ JUNIT = {
 
 SARIF = {
     Outcome.OPEN: ("fail", "note"),
-    Outcome.ACCEPTED: ("fail", "note"),
     Outcome.NOT_AS_EXPECTED: ("fail", "error"),
     Outcome.UNDECIDED: ("fail", "warning"),
     Outcome.NEVER_HAPPENS: ("fail", "warning"),
@@ -92,6 +91,10 @@ def test_sarif_has_a_kind_and_a_level_for_each_outcome(outcome):
     where = found["locations"][0]["physicalLocation"]
     assert where["artifactLocation"]["uri"] == "sites/my%20cluster.toml"
     assert where["region"] == {"startLine": 7}
+
+
+def test_sarif_leaves_out_an_accepted_finding():
+    assert sarif_run(*only(Outcome.ACCEPTED))["results"] == []
 
 
 def sarif_run(*subjects):
@@ -171,9 +174,8 @@ def test_sarif_says_the_same_query_with_the_same_fingerprint_whatever_was_found(
 
 def test_an_absolute_path_is_a_file_address():
     root = Path.cwd().anchor
-    [subject] = report()
     place = Place(str(Path(root, "srv", "c.toml")), 1)
-    moved = report_of([replace(subject.results[2], place=place)])
+    moved = report_of([replace(result(Outcome.NOT_AS_EXPECTED), place=place)])
     [found] = json.loads(sarif([moved]))["runs"][0]["results"]
     uri = found["locations"][0]["physicalLocation"]["artifactLocation"]["uri"]
     assert uri == f"{Path(root).as_uri()}srv/c.toml"
