@@ -15,6 +15,11 @@ from quorate.checker.deciding.deciders import (
 )
 from quorate.checker.deciding.earlier import EarlierEvidence
 from quorate.checker.deciding.portfolio import Engines
+from quorate.checker.deciding.spec_deciders import (
+    AnySizeSpecDecider,
+    CompiledSpecDecider,
+    PythonSpecDecider,
+)
 from quorate.checker.query import LeftUndecided, Query, QueryKind
 from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.files import SpecScenario
@@ -24,11 +29,6 @@ from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.time_shares import fails_spec
 from quorate.checker.specs.translations import TranslationCheck
 from quorate.evidence.obligation import Discharged
-lazy from quorate.checker.deciding.spec_deciders import (
-    AnySizeSpecDecider,
-    CompiledSpecDecider,
-    PythonSpecDecider,
-)
 lazy from quorate.checker.specs.bounds import Bounds
 
 

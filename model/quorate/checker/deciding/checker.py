@@ -9,6 +9,7 @@ from functools import cached_property
 from quorate.checker.deciding.accept import PROOF_CHECKER, Acceptor
 from quorate.checker.deciding.portfolio import Engines, Unbounded, searched
 from quorate.engines.contract import Remaining, Searcher
+from quorate.engines.system_search import Paths
 from quorate.evidence.certificates.systems import StoredSystem
 from quorate.evidence.obligation import Discharged
 from quorate.evidence.replay import first_state
@@ -24,7 +25,6 @@ from quorate.system import (
     Verdict,
 )
 from quorate.system.interpreter import Interpreter
-lazy from quorate.engines.system_search import Paths
 
 
 @dataclass

@@ -20,6 +20,7 @@ from quorate.checker.deciding.checker import Checker
 from quorate.checker.deciding.clock import Clock
 from quorate.checker.deciding.earlier import EarlierEvidence
 from quorate.checker.deciding.portfolio import ChoosesEngines, Engines
+from quorate.checker.deciding.trimming import trimmed
 from quorate.checker.failures import what_and_where
 from quorate.checker.model import Model
 from quorate.checker.query import NeverHappens, Query, QueryKind
@@ -32,7 +33,6 @@ from quorate.system import Property, Proved, Refuted, Sometimes, Unknown, Verdic
 from quorate.system.first_order.terms import Invariant, StepInvariant
 lazy from quorate.checker.deciding.certify import manifest_path, statement
 lazy from quorate.checker.deciding.hints import Hint
-lazy from quorate.checker.deciding.trimming import trimmed
 lazy from quorate.checker.specs.explicit_batch import ExplicitBatch
 lazy from quorate.evidence.certificates.making import any_size_certificate, certificate
 lazy from quorate.evidence.translation.agreement import Disagreement

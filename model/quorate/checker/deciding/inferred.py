@@ -15,6 +15,7 @@ from quorate.engines.arithmetic.slots import Slots
 from quorate.engines.contract import Houdini, Remaining
 from quorate.engines.inference.atoms import axioms, constants, formulas
 from quorate.engines.inference.search import ENGINE, Inference
+from quorate.engines.inference.sets import reading_everything
 from quorate.errors import UnsupportedTermError
 from quorate.spec.compiler import CompiledSpec
 from quorate.spec.language import Role
@@ -35,7 +36,6 @@ from quorate.system.first_order.terms import (
 )
 from quorate.workers.race import announce
 lazy from quorate.engines.arithmetic.templates import NumericVocabulary
-lazy from quorate.engines.inference.sets import reading_everything
 lazy from quorate.spec.printing import lemma_source
 
 Safety = Invariant | StepInvariant

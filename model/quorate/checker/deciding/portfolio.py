@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Protocol, runtime_checkable
 
+from quorate.engines import abc, bmc, ic3, induction, integers, settling, system_search
 from quorate.engines.contract import (
     Guesser,
     Houdini,
@@ -15,6 +16,7 @@ from quorate.engines.contract import (
     Searcher,
     Sufficiency,
 )
+from quorate.engines.inference import sets
 from quorate.engines.predicates import large_sets
 from quorate.engines.unrolling import width
 from quorate.errors import EvidenceError, UnsupportedTermError
@@ -33,12 +35,10 @@ from quorate.system import (
     Verdict,
 )
 from quorate.system.transforms.cone import cone
+from quorate.system.transforms.lasso import STANDS_STILL
 from quorate.system.transforms.reduction import reduced
 from quorate.system.transforms.transform import Transform
 from quorate.workers.race import announce, race
-lazy from quorate.engines import abc, bmc, ic3, induction, integers, settling, system_search
-lazy from quorate.engines.inference import sets
-lazy from quorate.system.transforms.lasso import STANDS_STILL
 
 MOST_BITS, MOST_STATES = 80, 5_000
 """A search of all states of a system up to this size takes a few seconds."""

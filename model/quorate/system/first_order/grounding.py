@@ -22,6 +22,7 @@ from quorate.system.actions import Action
 from quorate.system.builder import ActionBuilder
 from quorate.system.connectives import If, equal, unequal
 from quorate.system.counting.sets import has
+from quorate.system.counting.votes import total, weighted
 from quorate.system.definitions import Definition, expanded
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import Domain, Interpretation, Op, Scalar, Symbol
@@ -50,7 +51,6 @@ from quorate.system.variables import (
     Value,
     Variable,
 )
-lazy from quorate.system.counting.votes import total, weighted
 
 MOST_VALUES = 4096
 """Of an argument or a bound variable. An integer with more values is held as an `Integer`."""
