@@ -38,8 +38,13 @@ def test_a_generated_design(tmp_path, seed):
     if "both_addresses" in generated.mistakes:
         # The role cannot start anywhere, so an outcome withdraws the proof about a lost link.
         undecided = [r for r in undecided if "on which the role cannot start" not in r.reason]
+    unknown = report.marked(Mark.UNKNOWN)
+    if "missing_disk_dependency" in generated.mistakes:
+        # Windows requires this dependency of some types, so their role is not modelled without it.
+        undecided = [r for r in undecided if "dependency that Windows requires" not in r.reason]
+        unknown = [one for one in unknown if not (one.note and one.note.id == "missing-dependency")]
     assert [result.title for result in undecided] == []
-    assert not report.marked(Mark.UNKNOWN)
+    assert not unknown
     assert len(report.findings) <= 5
     failures = report.marked(Mark.FAIL)
     # A failure that needs the fixes of both mistakes is a finding of its own, but no new cause.
