@@ -82,7 +82,8 @@ def assert_the_summaries_follow(table):
         ranks = [[*DATA_CELLS.values()].index(cell.data) for cell in cells.values() if cell.data]
         assert overall["Worst data loss"] == [*DATA_CELLS.values()][max(ranks)]
         if any(map(is_down, cells.values())):
-            assert overall["Smallest outage"].text == "1 fault"
+            # A resource may be down without any fault, as in a cluster that cannot fence.
+            assert overall["Smallest outage"].text in {"0 faults", "1 fault"}
     if 0 < len(survivors) < len(table.designs):
         assert re.split(", | and ", only[1]) == survivors
     else:
