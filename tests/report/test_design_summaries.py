@@ -83,7 +83,10 @@ def assert_the_summaries_follow(table):
         assert overall["Worst data loss"] == [*DATA_CELLS.values()][max(ranks)]
         if any(map(is_down, cells.values())):
             # A resource may be down without any fault, as in a cluster that cannot fence.
-            assert overall["Smallest outage"].text in {"0 faults", "1 fault"}
+            loaded = design.availability.loaded
+            healthy = loaded.family.what_if(loaded, ()).outcomes
+            is_never_up = any(s.runs is False for outcome in healthy for s in outcome.services)
+            assert overall["Smallest outage"].text == ("0 faults" if is_never_up else "1 fault")
     if 0 < len(survivors) < len(table.designs):
         assert re.split(", | and ", only[1]) == survivors
     else:

@@ -9,6 +9,7 @@ from quorate.analysis.check import check_inputs
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
 from quorate.errors import InputError
+from quorate.families.windows.config.resources import _REQUIRED_PROVIDERS, ResourceKind
 from quorate.inputs.loading import Inputs, read_one
 from tests.families.windows.ordinary_designs import ALL_MISTAKES, design, design_with
 from tests.sweeping import more
@@ -38,13 +39,17 @@ def test_a_generated_design(tmp_path, seed):
     if "both_addresses" in generated.mistakes:
         # The role cannot start anywhere, so an outcome withdraws the proof about a lost link.
         undecided = [r for r in undecided if "on which the role cannot start" not in r.reason]
-    unknown = report.marked(Mark.UNKNOWN)
-    if "missing_disk_dependency" in generated.mistakes:
-        # Windows requires this dependency of some types, so their role is not modelled without it.
-        undecided = [r for r in undecided if "dependency that Windows requires" not in r.reason]
-        unknown = [one for one in unknown if not (one.note and one.note.id == "missing-dependency")]
-    assert [result.title for result in undecided] == []
-    assert not unknown
+    # Windows requires some types to depend on a disk, so their role is not modelled without it.
+    unmodelled = {
+        group.name
+        for group in cluster.loaded.config.cluster.groups
+        for resource in group.resources
+        if ResourceKind.DISK in _REQUIRED_PROVIDERS.get(resource.kind, ())
+        if not any(name.startswith("Disk") for name in group.below(resource.name))
+    }
+    assert {result.claim.about for result in undecided} == unmodelled
+    assert all("dependency that Windows requires" in result.reason for result in undecided)
+    assert not report.marked(Mark.UNKNOWN)
     assert len(report.findings) <= 5
     failures = report.marked(Mark.FAIL)
     # A failure that needs the fixes of both mistakes is a finding of its own, but no new cause.

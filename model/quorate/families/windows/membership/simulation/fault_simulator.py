@@ -110,20 +110,18 @@ class FaultSimulator:
         `NOTHING_LEFT` if one of them cannot happen."""
         return _impact(map(self._goes_on, self._after_all(first, *then)))
 
-    def _after_all(self, first: Incident, *then: Incident) -> Iterable[Trace]:
+    def _after_all(
+        self, first: Incident, *then: Incident, at_once: bool = False
+    ) -> Iterable[Trace]:
         """The runs in which the cluster goes on until the last incident. There can be millions."""
         if not then:
             return self._after_first(first)
-        ready = self._ready(first, *then[:-1], at_once=False)
+        ready = self._ready(first, *then[:-1], at_once=at_once)
         return (led for run in ready for led in self._after_incident(run, then[-1]))
 
     def _ready(self, first: Incident, *then: Incident, at_once: bool) -> Sequence[Trace]:
         """The runs in which the cluster survives these incidents, and may meet another."""
-        runs: Iterable[Trace] = self._after_first(first)
-        if then:
-            earlier = self._ready(first, *then[:-1], at_once=at_once)
-            runs = (led for run in earlier for led in self._after_incident(run, then[-1]))
-        going = [*filter(self._goes_on, runs)]
+        going = [*filter(self._goes_on, self._after_all(first, *then, at_once=at_once))]
         return going if at_once else self._done_by_itself(going)
 
     def lost(self, first: Incident, second: Incident | None = None) -> frozenset[Lost]:
