@@ -500,6 +500,13 @@ def exact(value: Any, *, keeps_order: bool = False) -> Hashable:
 _exact_in_order = functools.partial(exact, keeps_order=True)
 
 
+def without_names(key: Any) -> Any:
+    """Return an `exact` key with the index of each member in place of the member."""
+    if type(key) in (tuple, frozenset):
+        return type(key)(map(without_names, key))
+    return key.index if isinstance(key, Sort) else key
+
+
 def is_same(first: Any, second: Any) -> bool:
     """Whether two values are equal, and do not differ as `Commit(1)` and `Abort(1)` do.
 

@@ -137,6 +137,16 @@ def test_only_methods_that_read_a_changed_constant_are_compiled_again():
 
 
 @pytest.mark.usefixtures("built_in")
+def test_a_member_counts_by_its_place_and_not_by_its_name():
+    first, renamed, swapped = (
+        compile_spec(SpecInstance(Lamps, {"Node": nodes}, {"spare": {spare}, "is_locked": True}))
+        for nodes, spare in ((["a", "b"], "a"), (["x", "y"], "x"), (["b", "a"], "a"))
+    )
+    assert shared_actions(first, renamed) == {"light", "clear"}
+    assert shared_actions(first, swapped) == {"light"}
+
+
+@pytest.mark.usefixtures("built_in")
 def test_sizes_named_members_missing_keys_and_dropped_guards_are_told_apart():
     rng = random.Random(0)
     options = {

@@ -17,9 +17,9 @@ from quorate.families.kit import stored
 from quorate.families.kit.runs import named
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState
-from quorate.spec.language import Role, Sort, Spec
+from quorate.spec.language import Role, Spec
 from quorate.spec.reading import is_built_in
-from quorate.spec.types import exact
+from quorate.spec.types import exact, without_names
 from quorate.system import Trace
 from quorate.system.first_order.grounding import Grounding
 
@@ -71,13 +71,7 @@ def _at_places(problem: Problem) -> object:
     python = Interpreter(instance)
     starts = {a.name: python.start(a) for a in instance.attributes if a.name in instance.constants}
     sizes = tuple((sort, len(members)) for sort, members in instance.members.items())
-    return instance.spec, sizes, _without_names(exact(starts))
-
-
-def _without_names(key: Any) -> Any:
-    if type(key) in (tuple, frozenset):
-        return type(key)(map(_without_names, key))
-    return key.index if isinstance(key, Sort) else key
+    return instance.spec, sizes, without_names(exact(starts))
 
 
 def ask[T](instance: SpecInstance, state: SpecState, question: Callable[[Any], T]) -> T:

@@ -1,4 +1,4 @@
-"""Shares compiled methods between instances of a spec that differ only in their constants.
+"""Shares compiled methods between instances of a spec that differ only in constants and names.
 
 The scenarios of one cluster are such instances, and few methods read the constants that differ.
 A wrong hit would prove another system, so every input of the compiler is part of the lookup.
@@ -37,7 +37,7 @@ type MethodTable = defaultdict[Hashable, deque[CompiledMethod]]
 
 
 def method_table(instance: SpecInstance, settings: Hashable) -> MethodTable:
-    """Returns the methods that were compiled for the same class, types, members and `settings`.
+    """Returns the methods that were compiled for the same class, types, sizes and `settings`.
 
     Only quorate's own specs share a table. A user's program may change a global variable or a class
     between two compilations, which the lookup would not notice.
@@ -45,8 +45,8 @@ def method_table(instance: SpecInstance, settings: Hashable) -> MethodTable:
     if not is_built_in(instance.spec):
         return _new_table()
     types = tuple(attribute.type for attribute in instance.attributes)
-    members = tuple(instance.members.items())
-    key: tuple[object, ...] = (instance.spec, types, instance.methods, members, settings)
+    sizes = tuple((sort, len(members)) for sort, members in instance.members.items())
+    key: tuple[object, ...] = (instance.spec, types, instance.methods, sizes, settings)
     return _shared_table(key)
 
 

@@ -4,7 +4,7 @@ import dataclasses
 import enum
 import inspect
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from functools import cache
 from typing import Any
 
@@ -122,6 +122,13 @@ class Constants:
 
     def start(self, attribute: Attribute) -> Value:
         return self._typed(attribute.start, self.finite(attribute.type))
+
+    def key(self, attribute: Attribute) -> Hashable:
+        """Return what the compiled start depends on. Members are compiled to their indexes."""
+        start = attribute.start
+        form = start if isinstance(start, Late) else type(start).__name__
+        value = types.exact(self._sample.start(attribute), keeps_order=True)
+        return form, types.without_names(value)
 
     def _typed(self, written: Any, type_: Type) -> Value:
         value, members = self._sample.value(written, type_), self._sample.instance.members

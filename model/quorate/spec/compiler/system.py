@@ -403,8 +403,7 @@ class Compiler:
         value = self.starts.get(name) if attribute.is_constant else None
         self.roots[name] = Root(name, type_, attribute.is_constant, value=value)
         if value:
-            key = start if isinstance(start, Late) else types.exact(start, keeps_order=True)
-            self._constant_keys[name] = key, self.constants.names_members
+            self._constant_keys[name] = self.constants.key(attribute), self.constants.names_members
 
     def _start(self, attribute: Attribute, type_: Type) -> Value:
         self.constants.check_start(attribute)
