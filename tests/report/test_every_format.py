@@ -4,6 +4,7 @@ import html
 import json
 import re
 import xml.etree.ElementTree as ET
+from functools import cache
 from pathlib import Path
 from urllib.parse import unquote
 
@@ -13,6 +14,7 @@ from markdown_it import MarkdownIt
 
 import quorate as api
 from quorate.analysis.examples import cluster_examples, spec_examples
+from quorate.checker import claim_files
 from quorate.checker.advice import without_search
 from quorate.checker.failures import Parts
 from quorate.checker.results import Mark
@@ -47,6 +49,14 @@ EXAMPLES = [
     *REPRESENTATIVES,
     *more(name for name in (*cluster_examples(), *spec_examples()) if name not in REPRESENTATIVES),
 ]
+
+
+@pytest.fixture(autouse=True)
+def _loaded_once(monkeypatch):
+    """Let all formats share a spec's results. In separate runs, a warning can depend on whether
+    the search or a solver answers first."""
+    run = cache(claim_files._run)
+    monkeypatch.setattr(claim_files, "_run", lambda file: run(file.resolve()))
 
 
 def example(name):
