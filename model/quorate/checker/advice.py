@@ -245,7 +245,7 @@ def search(request: Request) -> Advice:
         selection = _DespiteDoubts(
             family, wanted.config, wanted.names, reasons=reasons, unknown=frozenset(unknown)
         )
-        new = {query for query in selection.queries() if shared.get(query) is None}
+        new = {query for query in selection.queries() if query not in shared}
         results = solve(selection, for_search(limits), progress, shared=shared)
         budget.charge(result for result in results if result.query in new)
         return results

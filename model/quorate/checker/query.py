@@ -140,7 +140,7 @@ class Query:
 
     def model(self) -> Model:
         """The model that the query is about."""
-        return _model(self.claim.scenario, self.mutant)
+        return cached_model(self.claim.scenario, self.mutant)
 
     def asks(self, model: Model) -> Property:
         """The property that a proof of the query proves: the claim, or that its cover is never
@@ -153,7 +153,7 @@ class Query:
 
 
 @lru_cache(maxsize=MOST_KEPT)
-def _model(scenario: Scenario, mutant: Mutant | None) -> Model:
+def cached_model(scenario: Scenario, mutant: Mutant | None) -> Model:
     model = scenario.model()
     return model if mutant is None else mutant.mutate(model)
 
@@ -228,4 +228,4 @@ type Answer = ProofFound | NeverHappens | Refuted | HoldsTo | Unknown
 
 
 def forget_models() -> None:
-    _model.cache_clear()
+    cached_model.cache_clear()

@@ -13,6 +13,7 @@ import quorate as q
 from benchmarks.clusters import machines_file
 from benchmarks.databases import written
 from benchmarks.repositories import corosync_conf, with_project
+from quorate.checker.deciding import shared_answers
 from quorate.checker.deciding.shared_answers import SharedAnswers, in_any_names
 from quorate.checker.deciding.solve import solve
 from quorate.checker.parallel.local import LocalProcesses
@@ -99,6 +100,19 @@ def test_equal_keys_mean_equal_formulas_among_the_edits_of_a_cluster(tmp_path, n
                 )
     assert len(by_key) > len(Selection(loaded.family, loaded.config).queries())
     assert all(len(systems) == 1 for systems in by_key.values())
+
+
+@pytest.mark.parametrize("name", ["sql-no-witness", "corosync-split-brain", "proxmox-one-replica"])
+def test_a_wrong_symmetry_class_does_not_carry_a_proof_over(tmp_path, monkeypatch, name):
+    broken, limits = example(tmp_path / "a", name), q.Limits()
+    repaired = q.advise(next((tmp_path / "a").glob(f"{name}*"))).repairs[0].config
+    proofs = [r for r in solve(Selection(broken.family, repaired), limits) if r.verdict == "proved"]
+    alone = solve(Selection.of(broken), limits)
+    assert {r.title for r in proofs} & {r.title for r in alone if r.verdict == "refuted"}
+
+    monkeypatch.setattr(shared_answers, "in_any_names", lambda query: query.title)
+    results = solve(Selection.of(broken), limits, shared=SharedAnswers(proofs))
+    assert [result.verdict for result in results] == [result.verdict for result in alone]
 
 
 def test_compare_asks_again_only_about_the_changed_role(tmp_path, asked):

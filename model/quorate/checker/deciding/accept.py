@@ -2,13 +2,22 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from functools import lru_cache
 from weakref import WeakKeyDictionary
 
 from quorate.checker.claim import Claim
 from quorate.checker.deciding.inferred import sources
 from quorate.checker.failures import what_and_where
-from quorate.checker.model import Model
-from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, QueryKind
+from quorate.checker.model import Model, Scenario
+from quorate.checker.query import (
+    MOST_KEPT,
+    Answer,
+    NeverHappens,
+    ProofFound,
+    Query,
+    QueryKind,
+    cached_model,
+)
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_checker import Exhausted
@@ -19,6 +28,7 @@ from quorate.evidence.proof_checker import InvariantChecker
 from quorate.evidence.replay import Replayer
 from quorate.spec.reading import is_built_in
 from quorate.system import Lemma, Property, Proved, Refuted, Sometimes, System, Unknown, Verdict
+from quorate.system.renaming import Renaming
 lazy from quorate.engines.spec_search.search import ENGINE as SEARCH
 lazy from quorate.evidence.first_order import AnySizeProof
 lazy from quorate.evidence.translation.exploration import compare
@@ -138,6 +148,25 @@ def by_equivalence(query: Query, decided: Query, answer: Answer) -> Answer:
     if (query.kind, query.mutant) != (decided.kind, decided.mutant):
         return Unknown(f"the result for {decided.title} does not carry over", PROOF_CHECKER)
     return answer
+
+
+def has_same_formulas(query: Query, decided: Query) -> bool:
+    """Whether two queries have the same system and property, apart from names.
+
+    If so, the proof that was checked for one has been checked for the other.
+    """
+    if query == decided:
+        return True
+    if query.mutant or decided.mutant:
+        return False
+    renaming = _renaming(decided.claim.scenario, query.claim.scenario)
+    old, new = decided.asks(decided.model()), query.asks(query.model())
+    return renaming.systems_match and renaming.matches(old, new)
+
+
+@lru_cache(maxsize=MOST_KEPT)
+def _renaming(old: Scenario, new: Scenario) -> Renaming:
+    return Renaming(cached_model(old, None).system, cached_model(new, None).system)
 
 
 def _raised(check: Callable[..., object], *args: object) -> EvidenceError | None:

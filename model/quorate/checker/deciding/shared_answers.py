@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from quorate.checker.deciding.accept import by_equivalence
+from quorate.checker.deciding.accept import by_equivalence, has_same_formulas
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.installed import family_of
 from quorate.checker.model import SymmetryClass
@@ -24,13 +24,20 @@ class SharedAnswers:
         if isinstance(result.answer, ProofFound | Refuted):
             self._results.setdefault(in_any_names(result.query), result)
 
+    def __contains__(self, query: Query) -> bool:
+        return in_any_names(query) in self._results
+
     def get(self, query: Query) -> Result | None:
+        """Return a trace in the query's own names, or a proof about the same formulas."""
         known = self._results.get(in_any_names(query))
         if known is None:
             return None
         answer = by_equivalence(query, known.query, known.answer)
-        if isinstance(answer, ProofFound) and known.claim.subject != query.claim.subject:
-            answer = replace(answer, lemmas=())  # They may be named after the other's nodes.
+        if isinstance(answer, ProofFound):
+            if attempted(has_same_formulas, query, known.query) is not True:
+                return None
+            if known.claim.subject != query.claim.subject:
+                answer = replace(answer, lemmas=())  # They may be named after the other's nodes.
         if isinstance(answer, Refuted) and (own := _symmetry_class(query)):
             trace = attempted(own.renamed, answer.trace, _symmetry_class(known.query))
             if isinstance(trace, Failed):
