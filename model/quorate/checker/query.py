@@ -9,6 +9,7 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.checker.failures import attempted
 from quorate.checker.model import Model, Mutant, Scenario
 from quorate.system import HoldsTo, Property, Refuted, Unknown
+from quorate.system.renaming import Renaming
 lazy from quorate.evidence.certificates.manifest import COVER
 
 FAIR = "a step that stays possible is eventually taken (fairness)"
@@ -140,7 +141,7 @@ class Query:
 
     def model(self) -> Model:
         """The model that the query is about."""
-        return cached_model(self.claim.scenario, self.mutant)
+        return _model(self.claim.scenario, self.mutant)
 
     def asks(self, model: Model) -> Property:
         """The property that a proof of the query proves: the claim, or that its cover is never
@@ -153,9 +154,14 @@ class Query:
 
 
 @lru_cache(maxsize=MOST_KEPT)
-def cached_model(scenario: Scenario, mutant: Mutant | None) -> Model:
+def _model(scenario: Scenario, mutant: Mutant | None) -> Model:
     model = scenario.model()
     return model if mutant is None else mutant.mutate(model)
+
+
+@lru_cache(maxsize=MOST_KEPT)
+def renaming_between(old: Scenario, new: Scenario) -> Renaming:
+    return Renaming(_model(old, None).system, _model(new, None).system)
 
 
 def queries_about(claim: Claim, *, thorough: bool) -> tuple[Query, ...]:
@@ -228,4 +234,5 @@ type Answer = ProofFound | NeverHappens | Refuted | HoldsTo | Unknown
 
 
 def forget_models() -> None:
-    cached_model.cache_clear()
+    _model.cache_clear()
+    renaming_between.cache_clear()

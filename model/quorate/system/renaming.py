@@ -24,10 +24,10 @@ class Renaming:
 
     def __init__(self, old: System, new: System) -> None:
         self._systems = old, new
-        self._names = dict(zip(_names(old), _names(new), strict=True))
+        self.names = dict(zip(_names(old), _names(new), strict=True))
         self._terms: list[tuple[Term, Term]] = []
         for variable in _variables(old):
-            if (renamed := replace(variable, name=self._names[variable.name])) != variable:
+            if (renamed := replace(variable, name=self.names[variable.name])) != variable:
                 self._terms += (variable.term, renamed.term), (variable.next, renamed.next)
 
     @cached_property
@@ -42,7 +42,7 @@ class Renaming:
             case z3.ExprRef():
                 is_same = replaced(old, self._terms).eq(new)
             case str():
-                is_same = self._names.get(old, old) == new
+                is_same = self.names.get(old, old) == new
             case Variable():
                 is_same = self.matches((old.name, old.sort), (new.name, new.sort))
             case Enumeration() | Bits() | Single():

@@ -2,21 +2,19 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
-from functools import lru_cache
 from weakref import WeakKeyDictionary
 
 from quorate.checker.claim import Claim
 from quorate.checker.deciding.inferred import sources
 from quorate.checker.failures import what_and_where
-from quorate.checker.model import Model, Scenario
+from quorate.checker.model import Model
 from quorate.checker.query import (
-    MOST_KEPT,
     Answer,
     NeverHappens,
     ProofFound,
     Query,
     QueryKind,
-    cached_model,
+    renaming_between,
 )
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
@@ -28,7 +26,6 @@ from quorate.evidence.proof_checker import InvariantChecker
 from quorate.evidence.replay import Replayer
 from quorate.spec.reading import is_built_in
 from quorate.system import Lemma, Property, Proved, Refuted, Sometimes, System, Unknown, Verdict
-from quorate.system.renaming import Renaming
 lazy from quorate.engines.spec_search.search import ENGINE as SEARCH
 lazy from quorate.evidence.first_order import AnySizeProof
 lazy from quorate.evidence.translation.exploration import compare
@@ -159,14 +156,9 @@ def has_same_formulas(query: Query, decided: Query) -> bool:
         return True
     if query.mutant or decided.mutant:
         return False
-    renaming = _renaming(decided.claim.scenario, query.claim.scenario)
+    renaming = renaming_between(decided.claim.scenario, query.claim.scenario)
     old, new = decided.asks(decided.model()), query.asks(query.model())
     return renaming.systems_match and renaming.matches(old, new)
-
-
-@lru_cache(maxsize=MOST_KEPT)
-def _renaming(old: Scenario, new: Scenario) -> Renaming:
-    return Renaming(cached_model(old, None).system, cached_model(new, None).system)
 
 
 def _raised(check: Callable[..., object], *args: object) -> EvidenceError | None:

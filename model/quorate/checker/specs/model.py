@@ -102,21 +102,17 @@ class SpecModel:
                 source = _monitored(source, response) if isinstance(response, Response) else source
         try:
             return ground(
-                source,
-                self.member_names,
-                terms,
-                symmetric=not spec.names_members,
-                adders=self.adders,
+                source, self._members, terms, symmetric=not spec.names_members, adders=self.adders
             )
         except TooLarge as error:
             raise InputError(str(error), self._place(error.symbol)) from None
 
     @property
     def sizes(self) -> dict[str, int]:
-        return {sort: len(members) for sort, members in self.member_names.items()}
+        return {sort: len(members) for sort, members in self._members.items()}
 
     @property
-    def member_names(self) -> dict[str, list[str]]:
+    def _members(self) -> dict[str, list[str]]:
         members = self.instance.members.items()
         return {sort.__name__: [member.name for member in every] for sort, every in members}
 

@@ -61,9 +61,9 @@ class SlottedModel(SpecModel):
         return replace(spec, system=system, properties=properties, errors=errors)
 
     @property
-    def member_names(self) -> dict[str, list[str]]:
+    def _members(self) -> dict[str, list[str]]:
         has_slots = SLOT in self.compiled.system.sorts
-        return super().member_names | ({SLOT.name: [*map(str, range(_SLOTS))]} if has_slots else {})
+        return super()._members | ({SLOT.name: [*map(str, range(_SLOTS))]} if has_slots else {})
 
     def _decoded(self, values: State, symbols: Sequence[fo.Symbol]) -> fo.Interpretation:
         numbers = [NUMBER] if NUMBER in self.compiled.system.variables else []

@@ -10,6 +10,7 @@ from quorate.checker.claim import Claim
 from quorate.checker.failures import what_and_where
 from quorate.checker.fault_scope import Restrictable, scope_of
 from quorate.checker.model import Context, Explanation
+from quorate.checker.query import renaming_between
 from quorate.checker.specs.claims import SpecMutant
 from quorate.checker.specs.model import SpecModel
 from quorate.evidence.translation.agreement import Translation
@@ -145,8 +146,7 @@ class _SymmetryClass:
             raise ValueError("the traces belong to different systems")
         if of.scenario.instance.members == self.scenario.instance.members:
             return trace
-        members = self.scenario.model().member_names
-        return trace.renamed(of.scenario.model().grounding.renaming(members))
+        return trace.renamed(renaming_between(of.scenario, self.scenario).names)
 
 
 class SpecScenario:

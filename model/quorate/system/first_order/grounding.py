@@ -9,7 +9,6 @@ size or weight of a set is a `Definition`, so that proofs can use the laws of co
 import itertools
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from copy import copy
 from dataclasses import dataclass
 from functools import reduce
 from typing import Any, NamedTuple, assert_never
@@ -167,17 +166,6 @@ class Grounding:
     def variables(self, symbol: Symbol) -> tuple[Variable, ...]:
         """The ground variables that hold a state variable or a parameter."""
         return tuple(v for cell in self._cells[symbol].values() for v in cell.variables)
-
-    def renaming(self, members: Mapping[str, Sequence[str]]) -> dict[str, str]:
-        """Map the name of each variable to the one that it would have with other `members`."""
-        other = copy(self)
-        other.members, other._names = {sort: tuple(names) for sort, names in members.items()}, set()
-        other._cells = {symbol: other._laid_out(symbol) for symbol in self._cells}
-        return {
-            old.name: new.name
-            for symbol in self._cells
-            for old, new in zip(self.variables(symbol), other.variables(symbol), strict=True)
-        }
 
     def decode(self, values: State, symbols: Iterable[Symbol] | None = None) -> Interpretation:
         """What a state says of all state variables, or inputs of the parameters `symbols`."""

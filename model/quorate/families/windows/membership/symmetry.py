@@ -7,6 +7,7 @@ from functools import lru_cache
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.query import renaming_between
 from quorate.families.windows.config import Cluster, Heartbeats, VersionSource
 from quorate.families.windows.membership.assumptions import Assumptions
 from quorate.families.windows.membership.labels import ActionLabel
@@ -34,14 +35,7 @@ class MembershipClass:
         old, new = of.scenario.cluster, self.scenario.cluster
         if (old.node_names, old.sites) == (new.node_names, new.sites):
             return trace
-        return trace.renamed(dict(zip(_names(of.scenario), _names(self.scenario), strict=True)))
-
-
-@lru_cache(maxsize=64)
-def _names(scenario: MembershipScenario) -> list[str]:
-    system = scenario.model().system
-    inputs = (one for action in system.actions for one in action.inputs)
-    return [one.name for one in (*system.variables, *inputs)] + [*system.action]
+        return trace.renamed(renaming_between(of.scenario, self.scenario).names)
 
 
 def membership_class(claim: Claim, scenario: MembershipScenario) -> MembershipClass:
