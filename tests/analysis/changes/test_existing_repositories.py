@@ -156,6 +156,17 @@ def test_a_replaced_cluster_is_compared_with_its_predecessor():
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("waits", "code"), [(0, 1), (1, 0)])
+def test_wait_for_all_is_a_safeguard_of_two_nodes(waits, code):
+    pair = re.sub(r"  node \{[^}]*pair3[^}]*\}\n", "", corosync_conf("pair"))
+    pair = pair.replace("votequorum\n", "votequorum\n  two_node: 1\n")
+    changed = pair.replace("two_node: 1", f"two_node: 1\n  wait_for_all: {waits}")
+    report = compared({"pair/corosync.conf": pair}, {"pair/corosync.conf": changed})
+    assert report.exit_code == code
+    assert ("no longer has wait_for_all" in str(failures_of(report))) == bool(code)
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text", "is_listed"),
     [

@@ -188,8 +188,14 @@ class QuorumFamily[C: Subject](ClusterFamily[C]):
                 yield replace(claim, is_generic=is_usual and not (is_required or on_request))
 
     def safeguards(self, config: C) -> dict[str, bool]:
-        links = self.cluster_of(config).link_count
-        return {"a second corosync link": links > 1} if links else {}
+        cluster = self.cluster_of(config)
+        links = cluster.link_count
+        safeguards = {"a second corosync link": links > 1} if links else {}
+        if cluster.is_two_node:
+            # no-split-brain fails either way, so no property shows the loss.
+            name = "wait_for_all, which keeps a node that starts alone from being quorate"
+            safeguards[name] = cluster.waits_for_all
+        return safeguards
 
     def not_checked(self, config: C) -> Iterable[str]:
         yield from super().not_checked(config)
